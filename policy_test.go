@@ -46,6 +46,7 @@ var exceptions = map[string]map[string]string{
 	"size": {
 		"compose":   "documents, components, traits and entries each have a handler, a rule, and what these are given and make: the types that extensions are written with",
 		"condition": "the table of states is the package, and each of its reasons is a name that operators use",
+		"resource":  "ten of its names are the values of Mode, Participation and Absence, which a Declaration shows",
 		"schema":    "half of its names are the table of codes, which people silence and count",
 
 		"plane/kubelet.executor.ExecInContainer": "an interface of the kubelet's streaming library sets its parameters",

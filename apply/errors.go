@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -128,6 +129,10 @@ func classifyError(err error, verb string, key object.Key) error {
 		return condition.NewWait(fmt.Sprintf("namespace %q is being deleted", key.Namespace), namespaceRetry)
 	case apierrors.IsNotFound(err) && resourceName(err, key) == "namespaces":
 		return condition.NewWait(fmt.Sprintf("namespace %q does not exist yet", key.Namespace), namespaceRetry)
+	case apierrors.IsTooManyRequests(err):
+		wait := condition.NewWait(fmt.Sprintf("the API server is busy and asks to wait before %s %s", gerunds[verb], key.Short()), cmp.Or(retryAfter(err), throttledRetry))
+		wait.Reason = condition.Throttled
+		return wait
 	case retryAfter(err) > 0:
 		return condition.NewWait(fmt.Sprintf("the API server is busy and asks to wait before %s %s", gerunds[verb], key.Short()), retryAfter(err))
 	case apierrors.IsForbidden(err):
@@ -161,6 +166,9 @@ func formatCauses(causes []metav1.StatusCause) string {
 	}
 	return strings.Join(slices.Compact(texts), "; ")
 }
+
+// throttledRetry is the first delay after a 429 that names none.
+const throttledRetry = 10 * time.Second
 
 // retryAfter returns how long the server asks to wait before the next attempt.
 func retryAfter(err error) time.Duration {

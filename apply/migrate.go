@@ -25,15 +25,15 @@ import (
 // of them on a subresource.
 
 // migration names the field manager that takes over, of the object itself or of its status.
-
-// migration is who takes over: a field manager, of the object itself or of its status.
 type migration struct {
 	manager, subresource string
 	owners               []metav1.OwnerReference // of the object, whose fields stay theirs
+	drained              bool                    // a drain may have amended the object; applying it again undoes that
 }
 
 func (a *Applier) migrationTo(owner, obj object.Object) migration {
-	return migration{manager: a.FieldManager(owner), owners: obj.GetOwnerReferences()}
+	_, drained := obj.GetAnnotations()[DrainMark]
+	return migration{manager: a.FieldManager(owner), owners: obj.GetOwnerReferences(), drained: drained}
 }
 
 // needsMigration reports whether the object is the owner's and has fields of former managers.
@@ -46,12 +46,12 @@ func (a *Applier) hasFormerManager(obj object.Object, m migration) bool {
 }
 
 // isFormerManager reports whether an entry belongs to a manager that the migration replaces: one of
-// [Options.FormerManagers], or this controller for another owner.
+// [Options.FormerManagers], or this controller for another owner or for a drain.
 func (a *Applier) isFormerManager(e metav1.ManagedFieldsEntry, m migration) bool {
 	if e.Subresource != m.subresource || e.Manager == m.manager || fieldset.Raw(&e) == "" {
 		return false
 	}
-	if slices.Contains(a.formerManagers, e.Manager) {
+	if slices.Contains(a.formerManagers, e.Manager) || m.drained && e.Manager == a.controller {
 		return true
 	}
 	uid, ours := strings.CutPrefix(e.Manager, a.controller+"/")

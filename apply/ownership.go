@@ -34,8 +34,9 @@ func Transform(controller string, former []string) func(any) (any, error) {
 			return in, nil
 		}
 		var kept []metav1.ManagedFieldsEntry
+		_, drained := obj.GetAnnotations()[DrainMark]
 		for _, e := range obj.GetManagedFields() {
-			if isOwnManager(e, controller, former) {
+			if isOwnManager(e, controller, former) || drained && e.Manager == controller {
 				kept = append(kept, e)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -39,16 +40,18 @@ var simulationStart = time.Date(2030, time.January, 1, 12, 0, 0, 0, time.UTC)
 //
 // Objects are named Kind/name, or Kind/namespace/name. A Sim is not safe for concurrent use.
 type Sim[T component.Owner] struct {
-	tb       testing.TB
-	world    World
-	builder  build.Builder
-	owner    T
-	now      time.Time
-	random   *rand.ChaCha8 // the same sequence in every run
-	store    *store
-	last     component.Result
-	reported map[string]bool // condition types of the last pass
-	log      strings.Builder
+	tb          testing.TB
+	world       World
+	builder     build.Builder
+	owner       T
+	now         time.Time
+	random      *rand.ChaCha8 // the same sequence in every run
+	store       *store
+	last        component.Result
+	reported    map[string]bool // condition types of the last pass
+	log         strings.Builder
+	driverCache sync.Map
+	ownStatus   build.Status
 }
 
 // Simulate starts the simulation of a copy of the owner. The objects of the world exist, and
@@ -88,9 +91,35 @@ func (s *Sim[T]) Pass() component.Result {
 	} else {
 		s.last = component.Run(s.tb.Context(), env, s.owner, components)
 	}
+	s.computeOwnStatus()
 	s.storeStatus()
 	s.logPass()
 	return s.last
+}
+
+// WithStatus lets every pass end with the status function of operator.Definition.
+func (s *Sim[T]) WithStatus(status func(T, component.Result, *resource.Facts, time.Time) component.OwnerStatus) *Sim[T] {
+	s.builder.StatusFunc = build.StatusFor(status)
+	return s
+}
+
+// computeOwnStatus calls the status function, and stores its fields in the owner.
+func (s *Sim[T]) computeOwnStatus() {
+	s.tb.Helper()
+	if s.builder.StatusFunc == nil {
+		return
+	}
+	own, err := s.builder.Status(s.tb.Context(), s.owner, s.store, nil, s.last, s.now)
+	tree, encodeErr := runtime.DefaultUnstructuredConverter.ToUnstructured(s.owner)
+	status, _ := tree["status"].(map[string]any) // it has the condition Ready
+	maps.Copy(status, own.Fields)
+	s.owner, s.ownStatus = object.New[T](), own
+	if err := errors.Join(err, encodeErr, runtime.DefaultUnstructuredConverter.FromUnstructured(tree, s.owner)); err != nil {
+		s.tb.Fatal(err)
+	}
+	if own.RequeueAfter > 0 && (s.last.RequeueAfter == 0 || own.RequeueAfter < s.last.RequeueAfter) {
+		s.last.RequeueAfter = own.RequeueAfter
+	}
 }
 
 // Requeue moves the clock to the time at which the last pass asked for another one, and runs
@@ -289,7 +318,7 @@ func (s *Sim[T]) copyOwner(owner T) T {
 // env returns the environment of a pass. An operator declares its kinds; here all kinds that
 // occur count as declared.
 func (s *Sim[T]) env(components []component.Component) component.Env {
-	kinds := map[schema.GroupVersionKind]bool{}
+	kinds := map[schema.GroupVersionKind]bool{{Version: "v1", Kind: "PersistentVolumeClaim"}: true} // StatefulSets may grow or delete them
 	for _, key := range s.store.keys() {
 		kinds[key.GVK] = true
 	}
@@ -304,7 +333,7 @@ func (s *Sim[T]) env(components []component.Component) component.Env {
 		}
 	}
 	config := []schema.GroupVersionKind{{Version: "v1", Kind: "ConfigMap"}, {Version: "v1", Kind: "Secret"}} // workloads may restart with them
-	return component.Env{Reads: config, Applier: s.store, Observer: s.store, Scheme: s.world.Scheme, Kinds: s.world.Kinds, Owns: slices.Collect(maps.Keys(kinds)), Now: s.Now, Random: s.random}
+	return component.Env{Reads: config, Applier: s.store, Observer: s.store, Scheme: s.world.Scheme, Kinds: s.world.Kinds, Owns: slices.Collect(maps.Keys(kinds)), Now: s.Now, Random: s.random, DriverCache: &s.driverCache}
 }
 
 // storeStatus updates the owner's status as if a server had stored it.
@@ -314,6 +343,9 @@ func (s *Sim[T]) storeStatus() {
 		now := map[string]bool{component.Ready: true}
 		for _, r := range s.last.Reports {
 			now[r.Condition.Type] = true
+		}
+		for _, c := range s.ownStatus.Conditions {
+			now[c.Type] = true
 		}
 		*conditions = slices.DeleteFunc(*conditions, func(c metav1.Condition) bool { return s.reported[c.Type] && !now[c.Type] })
 		s.reported = now

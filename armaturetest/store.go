@@ -398,3 +398,12 @@ func mergeInto(tree, sent map[string]any) {
 
 // Serves implements [build.Reader]: the store takes objects of every kind.
 func (*store) Serves(schema.GroupVersionKind) (bool, error) { return true, nil }
+
+// ListOwned implements [build.OwnedLister].
+func (s *store) ListOwned(ctx context.Context, owner object.Object) ([]object.Object, error) {
+	var kinds []schema.GroupVersionKind
+	for key := range s.objects {
+		kinds = append(kinds, key.GVK)
+	}
+	return s.Owned(ctx, owner, kinds)
+}

@@ -38,7 +38,7 @@ func (r *componentRun) assessExisting(ctx context.Context) {
 func (r *componentRun) assessRunning(ctx context.Context) {
 	var w visited
 	for _, e := range r.entries {
-		if !e.isWanted() && e.Mode != resource.ModeObserve {
+		if !e.shouldConverge() && e.Mode != resource.ModeObserve {
 			continue
 		}
 		f, err := r.assessResource(ctx, e)
@@ -61,7 +61,7 @@ func (r *componentRun) assessRunning(ctx context.Context) {
 
 // assessResource returns the state of an object without applying it.
 func (r *componentRun) assessResource(ctx context.Context, e entry) (*finding, error) {
-	if e.Mode == resource.ModeObserve {
+	if e.Mode == resource.ModeObserve || e.driven != nil {
 		return r.reconcileResource(ctx, e)
 	}
 	live, err := r.pass.liveCopy(e.key)

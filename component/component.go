@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -159,6 +160,14 @@ type Env struct {
 	// included. Two passes with the same inputs should render the same objects; the applier slows
 	// down writes that differ all the same, and reports them. Empty means unknown.
 	Inputs string
+
+	// DriverCache holds what the drivers of one owner remember between passes. A restart loses it.
+	// Nil means that they remember nothing.
+	DriverCache *sync.Map
+
+	// Go runs a task of a driver in the background, and gives the owner a pass when it has ended.
+	// Nil means that tasks run at once, within the pass.
+	Go func(task func(context.Context))
 }
 
 func (e Env) kinds() *kind.Table {
@@ -238,6 +247,8 @@ type Report struct {
 	RequeueAfter time.Duration     // run the next pass after this time; 0 leaves that to the watches
 	Err          error             // what failed; a wait is no failure
 	Took         time.Duration
+	Wait         *condition.WaitError // the first wait that held something back; nil if none did
+	ThrottledFor time.Duration        // how long the API server has asked to wait
 
 	// Status has the fields that the component's Status function returned, as JSON. The pass
 	// calls that function last, when it has set all data cells. If something was blocked or
@@ -263,4 +274,17 @@ type Result struct {
 
 	// Deprecated: use RequeueAfter.
 	After time.Duration
+}
+
+// OwnerStatus is what the status function of a controller reports about an owner as a whole.
+type OwnerStatus struct {
+	// Conditions have types, reasons and truths of their own, and do not count for Ready. The
+	// runtime sets their generation and transition time, and removes those that are left out.
+	Conditions []metav1.Condition
+
+	// Fields is a struct or map of further status fields. Return null to remove a field: one that
+	// is left out stays while a component is blocked or has failed.
+	Fields any
+
+	RequeueAfter time.Duration // when the status changes although nothing else does; 0 means never
 }

@@ -70,7 +70,10 @@ func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[stri
 	h := sha256.New()
 	for _, ref := range kind.ConfigReferences(&spec) {
 		key := object.Key{GVK: corev1.SchemeGroupVersion.WithKind(ref.Kind), Namespace: e.key.Namespace, Name: ref.Name}
-		if changesValues(r.pass.appliedConfig[key].Plan, ref.Keys) {
+		counts := func(name string) bool {
+			return (ref.Keys == nil || slices.Contains(ref.Keys, name)) && (e.RestartsFor == nil || e.RestartsFor(ref.Kind, ref.Name, name))
+		}
+		if changesValues(r.pass.appliedConfig[key].Plan, counts) {
 			return "(known after " + key.Short() + " is applied)", nil
 		}
 		live, err := r.readConfig(ctx, e, key)
@@ -78,7 +81,7 @@ func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[stri
 		case err != nil:
 			return "", err
 		case !object.IsNil(live):
-			if err := writeValues(h, live, ref); err != nil {
+			if err := writeValues(h, live, ref, counts); err != nil {
 				return "", err
 			}
 		case !ref.Optional: // new pods would not start without it, so the old ones stay
@@ -91,11 +94,11 @@ func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[stri
 // dataFields are the fields in which a stored ConfigMap or Secret has its values.
 var dataFields = []string{"data", "binaryData"}
 
-// changesValues reports whether a plan changes one of the keys, or any if there are none.
-func changesValues(plan *apply.Plan, keys []string) bool {
+// changesValues reports whether a plan changes a key that counts.
+func changesValues(plan *apply.Plan, counts func(key string) bool) bool {
 	return plan != nil && (plan.Op == object.OpCreated || plan.Recreate || slices.ContainsFunc(plan.Changes, func(c apply.FieldChange) bool {
 		path, err := object.ParsePath(c.Path)
-		return err != nil || slices.Contains(dataFields, path[0].Field) && (keys == nil || len(path) == 1 || slices.Contains(keys, path[1].Field))
+		return err != nil || slices.Contains(dataFields, path[0].Field) && (len(path) == 1 || counts(path[1].Field))
 	}))
 }
 
@@ -153,9 +156,9 @@ func restartsOnConfigChange(c Component) bool {
 	return c.Err == nil && slices.ContainsFunc(c.Resources, func(r Resource) bool { return r.Declaration().RestartOnConfigChange })
 }
 
-// writeValues writes the values that a reference selects to a hash. The UID of a Secret salts its
+// writeValues writes the values that count to a hash. The UID of a Secret salts its
 // values, so that somebody who may only read pods cannot test guesses against the hash.
-func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference) error {
+func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, counts func(key string) bool) error {
 	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
 	if err != nil {
 		return err
@@ -167,7 +170,7 @@ func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference) e
 	for _, field := range dataFields {
 		values, _ := tree[field].(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(values)) {
-			if ref.Keys == nil || slices.Contains(ref.Keys, name) {
+			if counts(name) {
 				value, _ := values[name].(string)                     // an empty one may be nil
 				_, _ = fmt.Fprintf(hash, "%q%q%q", salt, name, value) // a hash never fails to write
 			}

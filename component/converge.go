@@ -90,7 +90,7 @@ func (r *componentRun) assess(findings []finding, err error) {
 	}
 	if wait != nil {
 		r.report.complete = false
-		r.report.RequeueAfter = shorterDelay(r.report.RequeueAfter, wait.RequeueAfter)
+		r.recordWait(wait)
 		findings = append(findings, finding{State: State{Reason: wait.ConditionReason(), Message: wait.Message}})
 	}
 	r.report.Blocked = slices.ContainsFunc(findings, func(f finding) bool {
@@ -119,7 +119,7 @@ func (r *componentRun) reconcileResources(ctx context.Context) visited {
 	var w visited
 	holder := "" // the object that holds back the following ones
 	for i, e := range r.entries {
-		if !e.isWanted() && e.Mode != resource.ModeObserve {
+		if !e.shouldConverge() && e.Mode != resource.ModeObserve {
 			continue
 		}
 		if holder != "" && !e.Independent {
@@ -143,7 +143,7 @@ func (r *componentRun) reconcileResources(ctx context.Context) visited {
 			continue
 		}
 		w.blocked = true
-		r.report.RequeueAfter = shorterDelay(r.report.RequeueAfter, wait.RequeueAfter)
+		r.recordWait(wait)
 		state := State{Key: contestedKey(e, err), Reason: wait.ConditionReason(), Message: wait.Message + r.describeHeldBack(i)}
 		w.add(e, &finding{State: state}, state)
 		if e.Mode == resource.ModeObserve {
@@ -182,7 +182,7 @@ func (r *componentRun) describeHeldBack(at int) string {
 	}
 	var held []string
 	for _, e := range r.entries[at+1:] {
-		if e.isWanted() && !e.Independent {
+		if e.shouldConverge() && !e.Independent {
 			held = append(held, e.key.Short())
 		}
 	}
@@ -213,6 +213,9 @@ func (e *resourceError) Unwrap() error { return e.error }
 // reconcileResource applies or reads one object, and returns its state; nil if there is nothing to
 // say.
 func (r *componentRun) reconcileResource(ctx context.Context, e entry) (*finding, error) {
+	if e.driven != nil {
+		return r.convergeDriver(ctx, e)
+	}
 	live, op, err := r.applyOrObserve(ctx, e)
 	if err != nil || live == nil {
 		return nil, err

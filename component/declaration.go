@@ -23,7 +23,9 @@ func cacheDeclarations(components []Component) []Component {
 		once := make([]cachedDeclaration, len(c.Resources))
 		components[i].Resources = make([]Resource, len(c.Resources))
 		for n, r := range c.Resources {
-			if r != nil {
+			if _, driven := r.(*Driven); driven {
+				components[i].Resources[n] = r
+			} else if r != nil {
 				once[n].declaration = r.Declaration().Resolve()
 				components[i].Resources[n] = &once[n]
 			}

@@ -50,7 +50,7 @@ func (r *componentRun) planResources(ctx context.Context) visited {
 	failed := false
 	var waits []State
 	for i, e := range r.entries {
-		if !e.isWanted() && e.Mode != resource.ModeObserve || failed && !e.Independent {
+		if !e.shouldConverge() && e.Mode != resource.ModeObserve || failed && !e.Independent {
 			continue
 		}
 		if r.appliedAfter = inOrder; e.Independent {
@@ -84,7 +84,7 @@ func (r *componentRun) planResources(ctx context.Context) visited {
 
 // planResource plans one resource, and returns the wait that comes before the next one.
 func (r *componentRun) planResource(ctx context.Context, e entry, w *visited) (*condition.WaitError, error) {
-	if e.Mode == resource.ModeObserve {
+	if e.Mode == resource.ModeObserve || e.driven != nil && unsetData(e.Reads) == "" {
 		_, err := r.reconcileResource(ctx, e)
 		return asWaitError(err), ignoreWait(err)
 	}

@@ -81,6 +81,9 @@ func (r *componentRun) redactReport() {
 		p := &r.report.PodProblems[i]
 		p.Pod, p.Container, p.Detail = secrets.Text(p.Pod), secrets.Text(p.Container), secrets.Text(p.Detail)
 	}
+	if wait := r.report.Wait; wait != nil {
+		wait.Message = secrets.Text(wait.Message)
+	}
 	redactChanges(secrets, r.report.Changes)
 	r.report.Err = secrets.Error(r.report.Err)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -156,6 +157,7 @@ type entry struct {
 	key      object.Key
 	rendered object.Object  // the desired object, if it was rendered before the first write; else nil
 	tree     map[string]any // of rendered
+	driven   *Driven        // nil for an object
 }
 
 // runComponent takes one component through the pass. It reports a panic in the component's code as
@@ -241,7 +243,11 @@ func (r *componentRun) reconcile(ctx context.Context) {
 			r.fail(err)
 			return
 		}
-		r.entries = append(r.entries, entry{Declaration: d, key: key})
+		driven, _ := res.(*Driven)
+		r.entries = append(r.entries, entry{Declaration: d, key: key, driven: driven})
+		for _, reason := range slices.Sorted(maps.Keys(d.Warnings)) {
+			r.report.Notes = append(r.report.Notes, Note{apply.Note{Reason: reason, Message: d.Warnings[reason]}, key})
+		}
 		for _, cell := range d.Writes {
 			cell.Clear()
 		}
@@ -314,7 +320,7 @@ func (r *componentRun) unmetPrerequisite() (waiting string, held bool, err error
 // disable deletes the objects that the component manages, and then those that it removes.
 func (r *componentRun) disable(ctx context.Context) {
 	const cause = "the component is disabled"
-	if err := errors.Join(r.deleteObjects(ctx, cause, entry.isWanted), r.deleteObjects(ctx, cause, entry.isUnwanted)); err != nil {
+	if err := errors.Join(r.deleteObjects(ctx, cause, entry.shouldConverge), r.deleteObjects(ctx, cause, entry.isUnwanted)); err != nil {
 		r.fail(err)
 		return
 	}
@@ -347,15 +353,18 @@ func (r *componentRun) deleteUnwanted(ctx context.Context) error {
 	return r.deleteObjects(ctx, "it is no longer wanted", entry.isUnwanted)
 }
 
-// isGatedOff reports whether the gate of a managed resource is off. The pass has evaluated all
+// isGatedOff reports whether the gate of a managed or driven resource is off. The pass has evaluated all
 // gates before.
 func (e entry) isGatedOff() bool {
 	on, err := e.Gate.Enabled()
-	return e.Mode == resource.ModeManage && err == nil && !on
+	return (e.Mode == resource.ModeManage || e.Mode == resource.ModeDrive) && err == nil && !on
 }
 
 // isWanted reports whether the object should exist.
 func (e entry) isWanted() bool { return e.Mode == resource.ModeManage && !e.isGatedOff() }
+
+// shouldConverge reports whether a pass applies the object, or calls Converge of the driver.
+func (e entry) shouldConverge() bool { return e.isWanted() || e.driven != nil && !e.isGatedOff() }
 
 // isUnwanted reports whether the object should not exist, although the component is on.
 func (e entry) isUnwanted() bool { return e.Mode == resource.ModeRemove || e.isGatedOff() }
@@ -441,87 +450,6 @@ func (r *componentRun) extractData(e entry, live object.Object) error {
 	return nil
 }
 
-// deleteObjects deletes the chosen objects of the component, the last declared first.
-func (r *componentRun) deleteObjects(ctx context.Context, cause string, which func(entry) bool) error {
-	var errs []error
-	for _, e := range slices.Backward(r.entries) {
-		if !which(e) {
-			continue
-		}
-		errs = append(errs, r.deleteObject(ctx, e, cause))
-	}
-	return errors.Join(errs...)
-}
-
-func (r *componentRun) deleteObject(ctx context.Context, e entry, cause string) (err error) {
-	before := r.appliedAfter
-	defer func() { r.appliedAfter = before }()
-	ctx, span := r.startObjectSpan(ctx, "delete", e)
-	var res apply.Result
-	defer func() { r.endObjectSpan(span, res.Op, err) }()
-	if err := r.drainObject(ctx, e); err != nil {
-		if wait := asWaitError(err); wait == nil || !r.planAfter(wait.Message) {
-			return err
-		}
-	}
-	if res, err = r.pass.env.Applier.Delete(ctx, r.pass.owner, e.Object); err != nil {
-		return err
-	}
-	r.recordResult(e.key, res, cause)
-	return nil
-}
-
-// drainObject takes the next step before the deletion of an object. It returns nil when the object
-// can be deleted.
-func (r *componentRun) drainObject(ctx context.Context, e entry) error {
-	if e.Drain == nil {
-		return nil
-	}
-	live, err := r.pass.liveCopy(e.key)
-	if err != nil || live == nil || live.GetDeletionTimestamp() != nil {
-		return err
-	}
-	if metav1.GetControllerOf(live) == nil && len(live.GetOwnerReferences()) > 1 { // the object stays for its other owners
-		return nil
-	}
-	if err := r.ensureFinalizer(ctx, e); err != nil {
-		return err
-	}
-	changed, err := apply.Detached(r.pass.env.Scheme, r.pass.owner, live)
-	if err == nil && changed == nil {
-		changed, err = e.Drain(live, r.pass.env.now())
-	}
-	if wait, ok := errors.AsType[*condition.WaitError](err); ok {
-		named := condition.NewWait(e.key.Short()+": "+wait.Message, condition.RequeueAfter(wait))
-		named.Reason = wait.Reason
-		return named
-	}
-	if err != nil {
-		return fmt.Errorf("%s: draining it: %w", e.key.Short(), err)
-	}
-	if changed == nil {
-		return nil
-	}
-	res, err := r.pass.env.Applier.Amend(ctx, r.pass.owner, live, changed)
-	if err != nil {
-		return err
-	}
-	r.recordResult(e.key, res, "it is drained before it is deleted")
-	return &condition.WaitError{Message: e.key.Short() + " is being drained"}
-}
-
-// ensureFinalizer puts the operator's finalizer on the owner before an object exists that has to
-// be drained.
-func (r *componentRun) ensureFinalizer(ctx context.Context, e entry) error {
-	if e.Drain == nil || r.pass.owner.GetDeletionTimestamp() != nil {
-		return nil
-	}
-	if r.pass.planner != nil {
-		return r.planFinalizer()
-	}
-	return r.pass.env.Applier.Hold(ctx, r.pass.owner)
-}
-
 func (r *componentRun) recordResult(key object.Key, res apply.Result, cause string) {
 	for _, note := range res.Notes {
 		r.report.Notes = append(r.report.Notes, Note{note, key})
@@ -540,11 +468,25 @@ func (r *componentRun) recordResult(key object.Key, res apply.Result, cause stri
 	r.report.Changes = append(r.report.Changes, c)
 }
 
+// recordWait asks for another pass when the wait does.
+func (r *componentRun) recordWait(wait *condition.WaitError) {
+	r.report.RequeueAfter = shorterDelay(r.report.RequeueAfter, wait.RequeueAfter)
+	if wait.Reason == condition.Throttled {
+		r.report.ThrottledFor = max(r.report.ThrottledFor, wait.RequeueAfter)
+	}
+	if r.report.Wait == nil {
+		r.report.Wait = wait
+	}
+}
+
 // fail ends the component's pass: its condition gets the reason of the error.
 func (r *componentRun) fail(err error) {
 	r.report.complete = false
 	after, failed := splitError(err)
 	r.report.RequeueAfter = shorterDelay(r.report.RequeueAfter, after)
+	if wait := asWaitError(err); wait != nil {
+		r.recordWait(wait)
+	}
 	if failed != nil {
 		r.report.Err = fmt.Errorf("component %q: %w", r.component.Name, failed)
 	}

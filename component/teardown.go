@@ -10,7 +10,8 @@ import (
 )
 
 // Teardown drains and deletes, for an owner that is being deleted, the objects that have to be
-// drained, the last declared first. It is done when the error is nil: the garbage collector
+// drained, and removes what drivers finalize, the last declared first.
+// It is done when the error is nil: the garbage collector
 // deletes the rest with the owner. A [*condition.WaitError] says what it waits for.
 func Teardown(ctx context.Context, env Env, owner Owner, components []Component) ([]Change, error) {
 	env = env.withDefaults()
@@ -50,7 +51,7 @@ func NeedsDrain(ctx context.Context, env Env, owner Owner, components []Componen
 }
 
 // objectsToDrain returns the resources of a component whose objects exist and have to be drained,
-// in order. It cannot tell those of a component that could not be built.
+// and the drivers that finalize, in order. It cannot tell those of a component that could not be built.
 func (p *pass) objectsToDrain(c Component) []entry {
 	if c.Err != nil {
 		return nil
@@ -60,13 +61,14 @@ func (p *pass) objectsToDrain(c Component) []entry {
 		if res == nil {
 			continue
 		}
-		d := res.Declaration()
-		if d.Drain == nil || object.IsNil(d.Object) {
+		e := entry{Declaration: res.Declaration()}
+		e.driven, _ = res.(*Driven)
+		if !e.needsFinalizer() || object.IsNil(e.Object) {
 			continue
 		}
-		key, err := object.KeyOf(p.env.Scheme, d.Object)
-		if err == nil && p.owned[key] != nil {
-			all = append(all, entry{Declaration: d, key: key})
+		var err error
+		if e.key, err = object.KeyOf(p.env.Scheme, e.Object); err == nil && (e.driven != nil || p.owned[e.key] != nil) {
+			all = append(all, e)
 		}
 	}
 	return all

@@ -128,8 +128,10 @@ func (v *validator) checkResource(l *componentCheck, n int, r Resource) {
 		field = fmt.Sprintf("%s, %s", l.field, key.Short())
 		v.checkIdentity(field, l, d.Mode, key)
 	}
-	v.checkDeclaredKind(field, d.Mode, key)
-	v.checkNamespace(field, d, key)
+	if _, driven := r.(*Driven); !driven {
+		v.checkDeclaredKind(field, d.Mode, key)
+		v.checkNamespace(field, d, key)
+	}
 	v.checkStorage(field, d, key)
 	for _, problem := range d.Problems {
 		v.addProblem(field, problem, "")
@@ -232,6 +234,8 @@ var claimKind = corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim")
 
 func (v *validator) checkStorage(field string, d resource.Declaration, key object.Key) {
 	switch {
+	case d.DeleteClaims && !slices.Contains(v.env.Owns, claimKind):
+		v.addProblem(field, "it deletes claims, and kind PersistentVolumeClaim (v1) is not declared", "add it to operator.Kinds.Owns")
 	case !d.GrowStorage:
 	case kind.ClaimTemplates(key.GVK.GroupKind()) == nil:
 		v.addProblem(field, fmt.Sprintf("it grows storage, and a %s makes no claims", key.GVK.Kind), "leave out GrowStorage")

@@ -40,6 +40,7 @@ const (
 const (
 	Blocked            Reason = "Blocked"
 	PrerequisiteNotMet Reason = "PrerequisiteNotMet"
+	Throttled          Reason = "Throttled"
 )
 
 // On the way.

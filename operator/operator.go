@@ -90,6 +90,7 @@ func (c Controller) spec(scheme *runtime.Scheme) (*spec.Controller, error) {
 	reads, err := kindsOf(scheme, c.kinds.Reads)
 	return &spec.Controller{
 		GVK: gvk, NewOwner: c.owner, Build: c.build, Owns: owns, Optional: owns[len(c.kinds.Owns):], Reads: reads, Finalizes: c.kinds.Finalizes, DeletesPods: c.kinds.DeletesPods,
+		Callbacks: c.callbacks,
 	}, err
 }
 
@@ -150,6 +151,8 @@ type Controller struct {
 	build  build.Func
 	kinds  Kinds
 	limits Limits
+
+	callbacks spec.Callbacks
 }
 
 // For makes a controller for the custom resource T from the function that says what should

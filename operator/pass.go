@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,21 +30,22 @@ import (
 // does not let the operator write.
 const PauseMark = spec.PauseMark
 
-const pausedMessage = "Paused by the annotation " + PauseMark + ": nothing is changed until it is removed; "
-
 // pass is one pass over an owner.
 type pass struct {
 	*reconciler
 
-	name       types.NamespacedName
-	owner      component.Owner // the pass changes its conditions
-	original   component.Owner // as it was before
-	state      *ownerState
-	access     *access
-	env        component.Env // restricted to what the controller may use, and without an observer
-	reads      *factReads
-	components []component.Component
-	buildErr   error // why there are no components
+	name         types.NamespacedName
+	owner        component.Owner // the pass changes its conditions
+	original     component.Owner // as it was before
+	state        *ownerState
+	access       *access
+	env          component.Env // restricted to what the controller may use, and without an observer
+	reads        *factReads
+	components   []component.Component
+	buildErr     error        // why there are no components
+	pausedBy     string       // empty unless the owner is paused
+	readAllFacts bool         // the watches of other facts can end
+	ownStatus    build.Status // what the status function has returned
 }
 
 func (r *reconciler) newPass(name types.NamespacedName, cached component.Owner) (*pass, error) {
@@ -55,8 +57,9 @@ func (r *reconciler) newPass(name types.NamespacedName, cached component.Owner) 
 	p := &pass{reconciler: r, name: name, owner: owner, state: r.stateOf(name, owner), access: r.access.Load(), env: r.env}
 	p.original, _ = owner.DeepCopyObject().(component.Owner) // as above
 	p.env.Owns, p.env.Reads, p.env.Secrets = p.access.owns, slices.Concat(r.env.Reads, p.access.unserved), &p.state.secrets
-	p.reads = &factReads{watches: r.watches, owner: name, reads: map[watchTarget]bool{}, access: p.access}
-	if ready, _ := condition.Find(*owner.Conditions(), component.Ready); ready.Reason == string(condition.Paused) && !spec.IsPaused(owner) {
+	p.reads = &factReads{watches: r.watches, owner: name, reads: map[watchTarget]bool{}, access: p.access, applier: r.applier}
+	p.env.DriverCache, p.env.Go, p.pausedBy = &p.state.driverCache, p.runInBackground, r.spec.PausedBy(owner)
+	if ready, _ := condition.Find(*owner.Conditions(), component.Ready); ready.Reason == string(condition.Paused) && p.pausedBy == "" {
 		meta.RemoveStatusCondition(owner.Conditions(), component.Ready) // the pause does not count as time without readiness
 	}
 	return p, nil
@@ -68,15 +71,19 @@ func (p *pass) blockedBy(ctx context.Context) (reason condition.Reason, message 
 	deleting := p.owner.GetDeletionTimestamp() != nil
 	missing := p.access.blocked.reason(p.name.Namespace)
 	switch {
-	case spec.IsPaused(p.owner) && deleting:
-		return condition.Paused, "Paused by the annotation " + PauseMark + ": the deletion waits, and what is tracked stays, until it is removed."
-	case spec.IsPaused(p.owner) && missing != "":
-		return condition.Paused, pausedMessage + missing
+	case p.pausedBy != "" && deleting:
+		return condition.Paused, "Paused by the " + p.pausedBy + ": the deletion waits, and what is tracked stays, until it is removed."
+	case p.pausedBy != "" && missing != "":
+		return condition.Paused, p.pausedMessage() + missing
 	case missing != "" && (!deleting || !p.isNamespaceTerminating(ctx)):
 		return condition.PermissionDenied, missing
 	default:
 		return "", ""
 	}
+}
+
+func (p *pass) pausedMessage() string {
+	return "Paused by the " + p.pausedBy + ": nothing is changed until it is removed; "
 }
 
 // notReady returns the result of a pass that only sets the condition Ready to False.
@@ -105,11 +112,11 @@ func (p *pass) buildComponents(ctx context.Context) {
 // assessPaused judges the health of a paused owner's objects, and changes none.
 func (p *pass) assessPaused(ctx context.Context) component.Result {
 	res := p.runComponents(ctx, component.Assess)
-	res.Ready = p.notReady(condition.Paused, pausedMessage+res.Ready.Message).Ready
+	res.Ready = p.notReady(condition.Paused, p.pausedMessage()+res.Ready.Message).Ready
 	return res
 }
 
-// runComponents runs the components, and watches the facts that they have read.
+// runComponents runs the components, unless they could not be built.
 func (p *pass) runComponents(ctx context.Context, run func(context.Context, component.Env, component.Owner, []component.Component) component.Result) component.Result {
 	if p.buildErr != nil {
 		return component.Failed(p.env, p.owner, p.buildErr)
@@ -118,9 +125,7 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 	env.Observer, env.Pods = p.reads, podAccess{p}
 	env.Inputs = fmt.Sprint(p.owner.GetResourceVersion(), " ", p.state.statusWrittenAt.UnixNano(), " ", p.reads.digest) // the cache may not show our last write of the status yet
 	res := run(ctx, env, p.owner, p.components)
-	if res.Err == nil {
-		p.watches.setTargets(p.name, p.reads.targets())
-	}
+	p.readAllFacts = res.Err == nil
 	return res
 }
 
@@ -128,6 +133,11 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 // changed anything, and when the owner needs the next one; 0 means only after a change.
 func (p *pass) finish(ctx context.Context, res component.Result) (changed bool, requeueAfter time.Duration, err error) {
 	p.original.SetResourceVersion(p.owner.GetResourceVersion()) // the pass may have changed our finalizer
+	p.computeOwnStatus(ctx, &res)
+	if p.readAllFacts {
+		p.watches.setTargets(p.name, p.reads.targets())
+	}
+	res.RequeueAfter = cmp.Or(p.state.nextThrottleDelay(res, p.env.Now()), res.RequeueAfter)
 	p.report(ctx, res)
 	wrote, requeueAfter, err := p.writeStatus(ctx, res)
 	if err := errors.Join(res.Err, err); err != nil {
@@ -152,6 +162,7 @@ type factReads struct {
 	*access
 
 	watches *factWatches
+	applier *apply.Applier
 	owner   types.NamespacedName
 	reads   map[watchTarget]bool
 	digest  uint64 // hash over the versions of all facts
@@ -189,6 +200,15 @@ func (r *factReads) List(ctx context.Context, q object.Query) ([]object.Object, 
 	found, err := r.watches.list(ctx, r.owner, s)
 	r.addToDigest(found...)
 	return found, err
+}
+
+// ListOwned implements [build.OwnedLister]. The objects do not count as inputs of the pass, so that
+// the applier still notices components that render something else after each write.
+func (r *factReads) ListOwned(ctx context.Context, owner object.Object) ([]object.Object, error) {
+	if missing := r.blocked.reason(owner.GetNamespace()); missing != "" {
+		return nil, errors.New(missing)
+	}
+	return r.applier.Owned(ctx, owner, r.owns)
 }
 
 // targets returns what the pass has read.

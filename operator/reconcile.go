@@ -66,7 +66,9 @@ type ownerState struct {
 	exported        map[string]metrics.Exported // exported metrics by component
 	gracePeriods    map[string]time.Duration    // of the last pass, by component
 
-	secrets redact.Values // secrets to redact
+	secrets        redact.Values // secrets to redact
+	driverCache    sync.Map
+	throttledSince time.Time // zero unless the API server throttled the last pass
 }
 
 func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, settings Settings) (*reconciler, error) {
@@ -153,7 +155,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	p.buildComponents(ctx)
 	// 7. Apply their objects unless the owner is paused, and judge the result.
 	var res component.Result
-	if spec.IsPaused(p.owner) {
+	if p.pausedBy != "" {
 		res = p.assessPaused(ctx)
 	} else {
 		res = p.runComponents(ctx, component.Run)
@@ -244,6 +246,9 @@ func (r *reconciler) forgetOwner(name types.NamespacedName) {
 	if state := r.owners[name]; state != nil {
 		r.applier.Forget(state.uid)
 		delete(r.owners, name)
+	}
+	if r.spec.Forget != nil {
+		r.spec.Forget(name)
 	}
 	r.changes.forget(name)
 	r.watches.setTargets(name, nil)

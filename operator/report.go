@@ -50,6 +50,10 @@ func (p *pass) report(ctx context.Context, res component.Result) {
 	} else {
 		p.metrics.CountError("", res.Err)
 	}
+	for _, c := range p.ownStatus.Conditions {
+		p.state.lastTransitions[c.Type] = transition{c.Status, c.Reason}
+		p.metrics.SetCondition(p.original, c)
+	}
 	p.reportTransition(res.Ready)
 	p.metrics.SetCondition(p.original, res.Ready)
 }
@@ -69,7 +73,8 @@ func (p *pass) reportChanges(ctx context.Context, name string, changes []compone
 // no longer exist.
 func (p *pass) forgetRemovedComponents(reports []component.Report) {
 	for t := range p.state.lastTransitions {
-		if t != component.Ready && !slices.ContainsFunc(reports, func(rep component.Report) bool { return rep.Condition.Type == t }) {
+		_, own := condition.Find(p.ownStatus.Conditions, t)
+		if t != component.Ready && !own && !slices.ContainsFunc(reports, func(rep component.Report) bool { return rep.Condition.Type == t }) {
 			delete(p.state.lastTransitions, t)
 			p.metrics.DeleteCondition(p.original, t)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/build"
 )
 
 // statusTextDelay is how long after the last write a change of mere text waits, so that
@@ -54,6 +55,22 @@ func (s *runtimeStatus) copyTo(owner component.Owner) {
 	}
 }
 
+// computeOwnStatus calls the status function, if the controller has one. If that fails, so does the
+// pass, and its conditions are removed: they would no longer be true.
+func (p *pass) computeOwnStatus(ctx context.Context, res *component.Result) {
+	if p.builder.StatusFunc == nil {
+		return
+	}
+	own, err := p.builder.Status(ctx, p.owner, p.reads, &p.state.secrets, *res, p.env.Now())
+	if err != nil {
+		if before, ok := condition.Find(*p.original.Conditions(), component.Ready); ok { // with its transition time
+			condition.Set(p.owner.Conditions(), before, before.LastTransitionTime)
+		}
+		res.Ready, res.Err = component.Failed(p.env, p.owner, err).Ready, errors.Join(res.Err, err)
+	}
+	p.ownStatus, res.RequeueAfter = own, shorterDelay(res.RequeueAfter, own.RequeueAfter)
+}
+
 // writeStatus writes the result of a pass if that changes the status. It returns whether it
 // wrote, and after which time the owner needs another pass because the write was postponed.
 func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, time.Duration, error) {
@@ -63,6 +80,8 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 	}
 	desired := p.desiredStatus(res, lastSent)
 	fields := reportedFields(res, lastSent)
+	maps.Copy(fields, p.ownStatus.Fields)
+	maps.DeleteFunc(fields, func(_ string, value any) bool { return value == nil })
 	if wait := p.state.statusWrittenAt.Add(statusTextDelay).Sub(p.env.Now()); wait > 0 && wait <= statusTextDelay && onlyMessagesDiffer(p.original, desired) && equality.Semantic.DeepEqual(fields, reportedFields(component.Result{}, lastSent)) {
 		return false, wait, nil
 	}
@@ -110,13 +129,13 @@ func (p *pass) lastOwnStatus() (map[string]any, error) {
 
 // desiredStatus returns the status after a pass, without the fields that components report.
 func (p *pass) desiredStatus(res component.Result, lastSent map[string]any) *runtimeStatus {
-	s := &runtimeStatus{Conditions: []metav1.Condition{res.Ready}}
+	s := &runtimeStatus{Conditions: append([]metav1.Condition{res.Ready}, p.ownStatus.Conditions...)}
 	if res.Reports == nil { // no component ran
 		list, _ := lastSent["conditions"].([]any)
 		for _, item := range list {
 			fields, _ := item.(map[string]any)
 			t, _ := fields["type"].(string)
-			if c, ok := condition.Find(*p.original.Conditions(), t); ok && t != res.Ready.Type {
+			if c, ok := condition.Find(*p.original.Conditions(), t); ok && p.isComponentCondition(t) {
 				s.Conditions = append(s.Conditions, p.expireCondition(c))
 			}
 		}
@@ -144,6 +163,15 @@ func (p *pass) desiredStatus(res component.Result, lastSent map[string]any) *run
 	return s
 }
 
+// isComponentCondition reports whether a condition that the operator has written is that of a component.
+func (p *pass) isComponentCondition(conditionType string) bool {
+	if _, own := condition.Find(p.ownStatus.Conditions, conditionType); own || conditionType == component.Ready {
+		return false
+	}
+	rs := component.RuntimeStatus(p.original)
+	return p.builder.StatusFunc == nil || rs == nil || slices.ContainsFunc(rs.Components, func(c api.ComponentStatus) bool { return c.Condition == conditionType })
+}
+
 // expireCondition returns the condition of a component that did not run. It stays as it is, unless
 // it is True for an older generation: readers that ignore generations would believe it.
 func (p *pass) expireCondition(c metav1.Condition) metav1.Condition {
@@ -163,7 +191,7 @@ func reportedFields(res component.Result, lastSent map[string]any) map[string]an
 	fields := map[string]any{}
 	if len(res.Reports) == 0 || slices.ContainsFunc(res.Reports, func(rep component.Report) bool { return rep.Status == nil }) {
 		maps.Copy(fields, lastSent)
-		for _, runtimeField := range []string{"conditions", "observedGeneration", "components", "resources"} {
+		for _, runtimeField := range build.RuntimeFields {
 			delete(fields, runtimeField)
 		}
 	}

@@ -81,7 +81,9 @@ func (p *pass) deleteObjects(ctx context.Context) ([]component.Change, error) {
 	if _, notSynced := errors.AsType[*notSyncedError](p.buildErr); notSynced {
 		return nil, &componentError{p.buildErr}
 	}
-	if changes, err := component.Teardown(ctx, p.env, p.owner, p.components); err != nil {
+	env := p.env
+	env.Observer = p.reads
+	if changes, err := component.Teardown(ctx, env, p.owner, p.components); err != nil {
 		return changes, &componentError{err}
 	}
 	tracked, err := p.applier.Tracked(ctx, p.owner, p.access.owns)

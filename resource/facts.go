@@ -27,7 +27,8 @@ type Facts struct {
 	queries    []object.Query
 	allObjects []object.Object // answers queries without an answer of their own, if allKnown
 	allKnown   bool
-	serves     func(schema.GroupVersionKind) (bool, error) // nil means that all kinds are served
+	serves     func(schema.GroupVersionKind) (bool, error)  // nil means that all kinds are served
+	owned      func() (map[object.Key]object.Object, error) // nil means that the owner has no objects
 	err        error
 }
 
@@ -126,6 +127,23 @@ func (f *Facts) IsServed(like object.Object) bool {
 
 // AnswerServed sets the function that answers [Facts.IsServed].
 func (f *Facts) AnswerServed(serves func(schema.GroupVersionKind) (bool, error)) { f.serves = serves }
+
+// Owned returns the objects that the operator has made for the owner, as the cache has them. They
+// are no copies: neither they nor the map may be changed. It takes no request and no further watch.
+func (f *Facts) Owned() map[object.Key]object.Object {
+	if f.owned == nil {
+		return nil
+	}
+	owned, err := f.owned()
+	f.fail(err)
+	return owned
+}
+
+// AnswerOwned sets the function that answers [Facts.Owned].
+func (f *Facts) AnswerOwned(owned func() (map[object.Key]object.Object, error)) { f.owned = owned }
+
+// AnswerError sets what [Facts.Err] returns: why facts are missing.
+func (f *Facts) AnswerError(err error) { f.fail(err) }
 
 // AnswerFrom sets all objects that exist: a query without an answer of its own selects from them.
 // It does not change them. It is for tests and other code without a cluster, beside [NewFacts].

@@ -9,6 +9,7 @@ import (
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/feature"
 	"github.com/armature-go/armature/kind"
+	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
 )
 
@@ -35,6 +36,9 @@ type Managed[T object.Object] struct {
 	replaceStuckPods              bool
 	blockIfNotServed              bool
 	generators                    []Generator
+	warnings                      map[string]string
+	layers                        merge.Trace
+	restartsFor                   func(kind, name, key string) bool
 	strict                        bool
 	drains                        []func(T, time.Time) error
 }
@@ -131,6 +135,9 @@ func (m *Managed[T]) Declaration() Declaration {
 		KeepReconciling:          m.keepReconciling,
 		BlockOnForeignController: m.blockOnForeignController,
 		RestartOnConfigChange:    m.restartOnConfigChange,
+		RestartsFor:              m.restartsFor,
+		Warnings:                 m.warnings,
+		Layers:                   m.layers,
 		ReplaceStuckPods:         m.replaceStuckPods,
 		BlockIfNotServed:         m.blockIfNotServed,
 		GenerateOnce:             m.generators,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/kind"
+	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
 )
 
@@ -50,6 +51,34 @@ func (m *Managed[T]) BlockIfNotServed() *Managed[T] {
 // blocked and keeps its pods. Adding or removing the option replaces the pods, too.
 func (m *Managed[T]) RestartOnConfigChange() *Managed[T] {
 	m.restartOnConfigChange = true
+	return m
+}
+
+// RestartOnChangeOf is [Managed.RestartOnConfigChange] for the values that the function selects,
+// by the kind and name of their object and by their key. Leave out those that the pods reload.
+func (m *Managed[T]) RestartOnChangeOf(selects func(kind, name, key string) bool) *Managed[T] {
+	m.restartsFor = selects
+	return m.RestartOnConfigChange()
+}
+
+// Warn tells the user something about the object that does not keep it from being applied. The
+// component's message contains the text for as long as it is declared, and a Warning event is
+// recorded when it first appears. The reason is one CamelCase word.
+func (m *Managed[T]) Warn(reason, message string) *Managed[T] {
+	if m.warnings == nil {
+		m.warnings = map[string]string{}
+	}
+	if earlier := m.warnings[reason]; earlier != "" {
+		message = earlier + "; " + message
+	}
+	m.warnings[reason] = message
+	return m
+}
+
+// ExplainWith lets the command explain say which layers of configuration went into the object. The
+// first element of each path names a source, such as a file; users ask for source:key.
+func (m *Managed[T]) ExplainWith(layers merge.Trace) *Managed[T] {
+	m.layers = layers
 	return m
 }
 

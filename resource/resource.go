@@ -5,6 +5,7 @@ import (
 
 	"github.com/armature-go/armature/feature"
 	"github.com/armature-go/armature/kind"
+	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
 )
 
@@ -24,12 +25,13 @@ var (
 // Mode is what is meant by naming an object.
 type Mode string
 
-// The four modes.
+// The modes.
 const (
 	ModeManage  Mode = "manage"
 	ModeObserve Mode = "observe"
 	ModeRemove  Mode = "remove"
 	ModeRelease Mode = "release"
+	ModeDrive   Mode = "drive" // of a component.Driven, whose object only names it
 )
 
 // Participation says whether the health of an object counts for its component.
@@ -69,13 +71,18 @@ type Declaration struct {
 	BlockIfNotServed         bool          // wait, rather than leave it out, while the cluster does not serve its optional kind
 	RestartOnConfigChange    bool          // replace its pods when a ConfigMap or Secret that they read changes
 	ReplaceStuckPods         bool          // delete outdated pods that are not ready and block its rollout
+	DeleteClaims             bool          // delete the claims that it has made before it is removed
 	Suspension               *kind.Suspension
 	GenerateOnce             []Generator // fields whose values are generated once
 	Reads                    []Data      // cells that its mutations wait for
 	Optional                 []Data      // cells that its mutations use if they are set
 	Writes                   []Data      // cells that Extract sets
 	Mutations                []Mutation
-	Problems                 []string // mistakes in the declaration itself
+	Problems                 []string          // mistakes in the declaration itself
+	Warnings                 map[string]string // messages for the user, by reason
+	Layers                   merge.Trace       // where its configuration comes from
+
+	RestartsFor func(kind, name, key string) bool // selects the values that count for RestartOnConfigChange; nil means all
 
 	// Deprecated: use ReplaceList.
 	Whole []object.Path

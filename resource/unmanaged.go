@@ -3,6 +3,7 @@ package resource
 import (
 	"time"
 
+	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/kind"
 	"github.com/armature-go/armature/object"
 )
@@ -64,9 +65,11 @@ func (o *Observed[T]) Declaration() Declaration {
 
 // Removed is an object that should not exist.
 type Removed[T object.Object] struct {
-	base      T
-	ownership object.Ownership
-	drains    []func(T, time.Time) error
+	base         T
+	ownership    object.Ownership
+	drains       []func(T, time.Time) error
+	wait         error
+	deleteClaims bool
 }
 
 // Remove declares that the object should not exist. It is deleted if it is the
@@ -78,7 +81,27 @@ func (r *Removed[T]) Declaration() Declaration {
 	if r == nil || object.IsNil(r.base) {
 		return Declaration{Mode: ModeRemove}
 	}
-	return Declaration{Object: r.base, Mode: ModeRemove, Participation: Required, Ownership: r.ownership, Drain: drainFunc(r.drains)}
+	d := Declaration{Object: r.base, Mode: ModeRemove, Participation: Required, Ownership: r.ownership, Drain: drainFunc(r.drains), DeleteClaims: r.deleteClaims}
+	if r.wait != nil {
+		d.Guard = func() error { return r.wait }
+	}
+	return d
+}
+
+// Postpone keeps the object for now, and blocks the component with the message. A plan lists the
+// deletion after it. An empty message postpones nothing.
+func (r *Removed[T]) Postpone(message string) *Removed[T] {
+	if message != "" {
+		r.wait = &condition.WaitError{Message: message}
+	}
+	return r
+}
+
+// DeleteClaims deletes the claims that a StatefulSet has made, with their data: after its drain,
+// and before the set itself. Declare PersistentVolumeClaim in operator.Kinds.Owns.
+func (r *Removed[T]) DeleteClaims() *Removed[T] {
+	r.deleteClaims = true
+	return r
 }
 
 // Released is an object that the operator gives up.

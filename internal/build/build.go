@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
@@ -49,13 +50,19 @@ type Reader interface {
 	Serves(gvk schema.GroupVersionKind) (bool, error)
 }
 
+// OwnedLister is a [Reader] that knows the objects of owners. For any other they have none.
+type OwnedLister interface {
+	ListOwned(ctx context.Context, owner object.Object) ([]object.Object, error)
+}
+
 // Builder builds the components of owners of one kind.
 type Builder struct {
-	Func    Func
-	Scheme  *runtime.Scheme
-	Kinds   []schema.GroupVersionKind // components may ask for facts of these kinds, in the namespace of the owner
-	Mapper  meta.RESTMapper           // tells which kinds are cluster-scoped; nil without a cluster
-	AnyFact bool                      // components may ask for everything; for simulations, which know no declared kinds
+	Func       Func
+	StatusFunc StatusFunc // nil for none
+	Scheme     *runtime.Scheme
+	Kinds      []schema.GroupVersionKind // components may ask for facts of these kinds, in the namespace of the owner
+	Mapper     meta.RESTMapper           // tells which kinds are cluster-scoped; nil without a cluster
+	AnyFact    bool                      // components may ask for everything; for simulations, which know no declared kinds
 }
 
 // Components calls the function until it asks for no unknown fact, and returns its last result.
@@ -65,18 +72,9 @@ func (b *Builder) Components(ctx context.Context, owner component.Owner, reader 
 	if err := apply.CheckDecoded("", owner); err != nil {
 		return nil, err
 	}
-	known := knownFacts{map[object.Key]object.Object{}, map[object.Query][]object.Object{}}
+	known := newKnownFacts()
 	for range maxRounds {
-		facts := resource.NewFacts(b.Scheme, known.objects)
-		for q, objects := range known.lists {
-			facts.Answer(q, objects)
-		}
-		facts.AnswerServed(func(gvk schema.GroupVersionKind) (bool, error) {
-			if err := b.checkKey(owner, object.Key{GVK: gvk, Name: "*"}); err != nil {
-				return false, err
-			}
-			return reader.Serves(gvk)
-		})
+		facts := b.newFacts(ctx, owner, reader, known)
 		components, err := b.call(owner, facts)
 		if factErr := facts.Err(); factErr != nil {
 			return nil, factErr
@@ -93,6 +91,41 @@ func (b *Builder) Components(ctx context.Context, owner component.Owner, reader 
 	return nil, &condition.InvalidError{
 		Field: "components", Problem: fmt.Sprintf("they still ask for new facts after %d rounds", maxRounds), Fix: "ask for facts whose names do not depend on so many others",
 	}
+}
+
+// newFacts returns the facts for one call of the author's function.
+func (b *Builder) newFacts(ctx context.Context, owner component.Owner, reader Reader, known knownFacts) *resource.Facts {
+	facts := resource.NewFacts(b.Scheme, known.objects)
+	for q, objects := range known.lists {
+		facts.Answer(q, objects)
+	}
+	facts.AnswerServed(func(gvk schema.GroupVersionKind) (bool, error) {
+		if err := b.checkKey(owner, object.Key{GVK: gvk, Name: "*"}); err != nil {
+			return false, err
+		}
+		return reader.Serves(gvk)
+	})
+	if lister, ok := reader.(OwnedLister); ok {
+		facts.AnswerOwned(sync.OnceValues(func() (map[object.Key]object.Object, error) { return b.listOwned(ctx, owner, lister) }))
+	}
+	return facts
+}
+
+func (b *Builder) listOwned(ctx context.Context, owner component.Owner, lister OwnedLister) (map[object.Key]object.Object, error) {
+	objects, err := lister.ListOwned(ctx, owner)
+	owned := make(map[object.Key]object.Object, len(objects))
+	for _, obj := range objects {
+		key, err := object.KeyOf(b.Scheme, obj)
+		if err != nil {
+			return nil, err
+		}
+		owned[key] = obj
+	}
+	return owned, err
+}
+
+func newKnownFacts() knownFacts {
+	return knownFacts{map[object.Key]object.Object{}, map[object.Query][]object.Object{}}
 }
 
 // knownFacts are the facts that components have asked for.

@@ -92,7 +92,7 @@ func MayTrack(components []component.Component) bool {
 			continue
 		}
 		for d := range Declarations(c) {
-			present := d.Mode == resource.ModeManage || d.Mode == resource.ModeObserve // unserved kinds are only observed
+			present := d.Mode == resource.ModeManage || d.Mode == resource.ModeDrive || d.Mode == resource.ModeObserve // unserved kinds are only observed
 			if enabled, err := d.Gate.Enabled(); present && d.Ownership == object.Tracked && (enabled || err != nil) {
 				return true
 			}

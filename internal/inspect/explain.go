@@ -33,6 +33,7 @@ type explainDocument struct {
 	Exists     bool                   `json:"exists"`             // the explained object is in the cluster
 	Unwanted   string                 `json:"unwanted,omitempty"` // why the operator desires no field; empty if it desires some
 	Fields     []fieldExplanation     `json:"fields,omitempty"`
+	Settings   []settingExplanation   `json:"settings,omitempty"`
 }
 
 // reference names an object.
@@ -63,7 +64,7 @@ type componentExplanation struct {
 type resourceExplanation struct {
 	reference
 
-	Mode      string                `json:"mode"` // manage, observe, remove or release
+	Mode      string                `json:"mode"` // manage, observe, remove, release or drive
 	On        bool                  `json:"on"`   // whether its gate is on
 	Auxiliary bool                  `json:"auxiliary,omitempty"`
 	Mutations []mutationExplanation `json:"mutations,omitempty"`
@@ -285,7 +286,8 @@ func explainCommand(name string, load loader) *cobra.Command {
 the baseline or a mutation in the operator, a field manager in the cluster -
 and what the operator ignores or leaves to others. Write a field as plan writes
 it; it stands for all fields below it. For a custom resource, say what it
-consists of and what is switched on.`,
+consists of and what is switched on. Where an object is made from layers of
+configuration, ask for FILE:KEY to see which layer set a key.`,
 		Example: fmt.Sprintf("  %[1]s explain deployment/shop-frontend spec.replicas\n  %[1]s explain deployment/shop-frontend\n  %[1]s explain webapp/shop", name),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 1 || len(args) > 2 {
@@ -418,6 +420,9 @@ func (d *explainDocument) text() string {
 	}
 	if d.Unwanted != "" {
 		b.WriteString("Not wanted: " + d.Unwanted + "\n")
+	}
+	for _, setting := range d.Settings {
+		setting.writeText(&b)
 	}
 	if len(d.Fields) == 1 {
 		d.Fields[0].writeText(&b)

@@ -17,7 +17,6 @@ import (
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/internal/build"
-	"github.com/armature-go/armature/internal/spec"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/redact"
 	"github.com/armature-go/armature/resource"
@@ -55,6 +54,9 @@ func (s *session) explainObject(ctx context.Context, declared *declaredObject, p
 			return nil, err
 		}
 		delete(e.tree, "status")
+	}
+	if doc.Settings, err = s.explainSettings(declared.resource.Layers, path); err != nil || path != "" && len(doc.Settings) > 0 {
+		return doc, err
 	}
 	if err := e.loadDesired(ctx); err != nil {
 		return nil, err
@@ -152,8 +154,8 @@ func (e *objectExplainer) planChange(ctx context.Context) {
 		e.addReport(rep)
 	}
 	switch owner := ownerReference(e.controller.GVK, e.owner); {
-	case spec.IsPaused(e.owner):
-		e.blockedBy = fmt.Sprintf("%s is paused by annotation %s", owner, spec.PauseMark)
+	case e.controller.PausedBy(e.owner) != "":
+		e.blockedBy = fmt.Sprintf("%s is paused by %s", owner, e.controller.PausedBy(e.owner))
 	case e.owner.GetDeletionTimestamp() != nil:
 		e.blockedBy = owner.String() + " is being deleted"
 	}

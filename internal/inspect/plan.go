@@ -102,11 +102,11 @@ func (s *session) planOwner(ctx context.Context, c *controller, owner component.
 
 // planComponents adds what a pass would do.
 func (s *session) planComponents(ctx context.Context, c *controller, owner component.Owner, planner *apply.Planner, p *resourcePlan) {
-	if spec.IsPaused(owner) {
-		p.addProblem("", condition.Paused, fmt.Errorf("it is paused by annotation %s, so that nothing is done", spec.PauseMark))
+	if by := c.PausedBy(owner); by != "" {
+		p.addProblem("", condition.Paused, fmt.Errorf("it is paused by %s, so that nothing is done", by))
 		return
 	}
-	components, err := s.componentsOf(ctx, c, owner)
+	components, err := c.builder.Components(ctx, owner, ownedReader{s, planner, c.owns}, s.secretValues)
 	if err != nil {
 		p.addProblem("", "", err)
 		return

@@ -258,7 +258,20 @@ func (s *session) listOwners(ctx context.Context, c *controller) ([]component.Ow
 
 // componentsOf builds the components of an owner.
 func (s *session) componentsOf(ctx context.Context, c *controller, owner component.Owner) ([]component.Component, error) {
-	return c.builder.Components(ctx, owner, s, s.secretValues)
+	return c.builder.Components(ctx, owner, ownedReader{s, s.plannerFor(c, owner), c.owns}, s.secretValues)
+}
+
+// ownedReader reads facts, and the objects of owners.
+type ownedReader struct {
+	*session
+
+	planner *apply.Planner
+	owns    []schema.GroupVersionKind
+}
+
+// ListOwned implements [build.OwnedLister].
+func (r ownedReader) ListOwned(ctx context.Context, owner object.Object) ([]object.Object, error) {
+	return r.planner.Owned(ctx, owner, r.owns)
 }
 
 // recoverRedacted turns a panic of the author's code into an error without secrets. Commands

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/apply"
@@ -32,6 +33,8 @@ type Operator struct {
 
 // Controller describes the controller of one kind of custom resources.
 type Controller struct {
+	Callbacks
+
 	GVK         schema.GroupVersionKind // of the custom resources
 	NewOwner    func() component.Owner
 	Build       build.Func
@@ -40,6 +43,13 @@ type Controller struct {
 	Reads       []schema.GroupVersionKind // kinds that components may only read
 	Finalizes   bool                      // owners may need a finalizer for objects in their own namespace
 	DeletesPods bool                      // components may replace stuck pods
+}
+
+// Callbacks are the optional functions of a controller; each may be nil.
+type Callbacks struct {
+	Status        build.StatusFunc
+	PausedByField func(component.Owner) string
+	Forget        func(types.NamespacedName)
 }
 
 // KindTable returns the built-in kinds and those of the operator.
@@ -67,7 +77,7 @@ func (o *Operator) AllKinds() []schema.GroupVersionKind {
 // Builder returns what builds the components of a controller. The mapper is nil without a
 // cluster.
 func (o *Operator) Builder(c *Controller, mapper meta.RESTMapper) *build.Builder {
-	return &build.Builder{Func: c.Build, Scheme: o.Scheme, Kinds: slices.Concat(c.Owns, c.Reads), Mapper: mapper}
+	return &build.Builder{Func: c.Build, StatusFunc: c.Status, Scheme: o.Scheme, Kinds: slices.Concat(c.Owns, c.Reads), Mapper: mapper}
 }
 
 // Applier returns an applier for the operator. It completes the options with what the operator
@@ -98,8 +108,16 @@ func (o *Operator) CheckAdoptable(kinds []string) error {
 // PauseMark is the annotation with which a user pauses the reconciliation of a custom resource.
 const PauseMark = "armature.dev/pause"
 
-// IsPaused reports whether the owner is paused. Every value but "false" pauses.
-func IsPaused(owner component.Owner) bool {
-	value, marked := owner.GetAnnotations()[PauseMark]
-	return marked && value != "false"
+// PausedBy names the annotation or the field that pauses the owner; it is empty if none does. Every
+// value of the annotation but "false" pauses.
+func (c *Controller) PausedBy(owner component.Owner) string {
+	if value, marked := owner.GetAnnotations()[PauseMark]; marked && value != "false" {
+		return "annotation " + PauseMark
+	}
+	if c.PausedByField != nil {
+		if field := c.PausedByField(owner); field != "" {
+			return "field " + field
+		}
+	}
+	return ""
 }
