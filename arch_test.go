@@ -58,6 +58,7 @@ var special = map[string][]string{
 	"component":         {"go.opentelemetry.io/otel"},
 	"feature":           {"github.com/Masterminds/semver/v3"},
 	"edit":              {"go.yaml.in/yaml/v3"},
+	"merge":             {"sigs.k8s.io/json"},
 	"schema":            {"go.yaml.in/yaml/v3"},
 	"schema/crd":        {"k8s.io/apiextensions-apiserver", "k8s.io/apiserver/pkg", "k8s.io/kube-openapi/pkg/validation", "sigs.k8s.io/json"},
 	"armaturetest":      {"github.com/Masterminds/semver/v3", "k8s.io/apiextensions-apiserver", "sigs.k8s.io/yaml"},

@@ -18,6 +18,7 @@
 //	object         which object, under what name, in what canonical form
 //	condition      what a state means: the vocabulary of reasons, and their sum
 //	feature        is it on? gates of booleans and versions
+//	merge          which layer wins, and who set this value?
 //	schema         is what the author wrote well-formed? with schema/crd, the API server's verdict offline
 //	edit           one item of a list or map of an object, and nothing else
 //	kind           what is special about each Kubernetes kind

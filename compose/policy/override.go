@@ -8,6 +8,7 @@ import (
 
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/schema"
 )
@@ -26,15 +27,21 @@ func (p *Policy) For(namespace string, kind runtimeschema.GroupKind) *Policy {
 	if p == nil {
 		return nil
 	}
-	spec, changed := p.spec, false
+	layers := []merge.Layer{{Name: "policy", Value: p.spec}}
 	for _, o := range p.overrides {
 		if o.matches(namespace, kind) {
-			spec, changed = object.Overlay(o.values, spec), true
+			layers = append(layers, merge.Layer{Name: "override", Value: o.values})
 		}
 	}
-	if !changed {
+	if len(layers) == 1 {
 		return p
 	}
+	// Read has dropped the nulls, so none of them lifts a limit.
+	folded, _, err := merge.Fold(merge.Rules{}, layers...)
+	if err != nil {
+		return p // Read has reported the value that does not fit the schema
+	}
+	spec, _ := folded.(map[string]any)
 	r := reader{} // whose problems were reported before
 	made := r.readPolicy(spec)
 	made.Name, made.Traits = p.Name, p.Traits

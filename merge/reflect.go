@@ -1,0 +1,282 @@
+package merge
+
+// The Go types of layers belong to the caller, so only reflection can read their fields and tags.
+
+import (
+	"cmp"
+	"encoding"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// category is what a Go type is to a merge.
+type category int
+
+const (
+	unsupportedType category = iota
+	scalarType
+	opaqueType // has an encoding of its own
+	structType
+	mapType
+	sliceType
+)
+
+// goType describes a type, or the type that it points to.
+type goType struct {
+	reflect.Type
+	category category
+	fields   []goField // of a struct, with those of the structs that it inlines
+	elem     *goType   // of a map or slice
+}
+
+// goField is a field of a struct. Its Index starts at the struct that inlines it.
+type goField struct {
+	reflect.StructField
+	jsonName  string
+	typ       *goType
+	owner     string // the full name of the struct that declares it
+	isNilable bool
+	outerTag  string // the merge tag of the embedded field that inlines it
+}
+
+func (t *goType) findField(name string) *goField {
+	for i := range t.fields {
+		if t.fields[i].jsonName == name {
+			return &t.fields[i]
+		}
+	}
+	return nil
+}
+
+// newValue returns a pointer to a zero value.
+func (t *goType) newValue() any { return reflect.New(t.Type).Interface() }
+
+var goTypes sync.Map // reflect.Type to *goType
+
+func typeOf(value any) *goType {
+	key := reflect.TypeOf(value)
+	cached, _ := goTypes.Load(key)
+	t, ok := cached.(*goType)
+	if !ok {
+		t = describeType(key, map[reflect.Type]*goType{})
+		goTypes.Store(key, t)
+	}
+	return t
+}
+
+func isNonNilPointer(value any) bool {
+	v := reflect.ValueOf(value)
+	return v.Kind() == reflect.Pointer && !v.IsNil()
+}
+
+func describeType(t reflect.Type, seen map[reflect.Type]*goType) *goType {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if seen[t] != nil {
+		return seen[t]
+	}
+	described := &goType{Type: t, category: classifyType(t)}
+	seen[t] = described
+	switch described.category {
+	case structType:
+		described.fields = listFields([]reflect.Type{t}, nil, seen)
+	case mapType, sliceType:
+		described.elem = describeType(t.Elem(), seen)
+	default:
+	}
+	return described
+}
+
+func classifyType(t reflect.Type) category {
+	switch reflect.New(t).Interface().(type) {
+	case json.Marshaler, json.Unmarshaler, encoding.TextMarshaler, encoding.TextUnmarshaler, *[]byte, *json.Number:
+		return opaqueType
+	}
+	switch kind := t.Kind(); {
+	case kind == reflect.Struct:
+		return structType
+	case kind == reflect.Slice:
+		return sliceType
+	case kind == reflect.Map && t.Key().Kind() == reflect.String:
+		return mapType
+	case kind == reflect.String, kind >= reflect.Bool && kind <= reflect.Float64:
+		return scalarType
+	default:
+		return unsupportedType
+	}
+}
+
+// listFields returns the fields of the last of some structs, each of which inlines the next.
+func listFields(structs []reflect.Type, index []int, seen map[reflect.Type]*goType) []goField {
+	t := structs[len(structs)-1]
+	var own, inlined []goField
+	for field := range t.Fields() {
+		if field.Tag.Get("json") == "-" {
+			continue
+		}
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		field.Index = slices.Concat(index, field.Index)
+		typ, kind := describeType(field.Type, seen), field.Type.Kind()
+		isInline := field.Anonymous && name == "" && typ.category == structType
+		if isInline && (field.IsExported() || kind == reflect.Struct) && !slices.Contains(structs, typ.Type) {
+			for _, inner := range listFields(append(structs, typ.Type), field.Index, seen) {
+				inner.outerTag = cmp.Or(readTag(field), inner.outerTag)
+				inlined = append(inlined, inner)
+			}
+			continue
+		}
+		own = append(own, goField{
+			StructField: field, jsonName: cmp.Or(name, field.Name), typ: typ, owner: t.PkgPath() + "." + t.Name(),
+			isNilable: kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice,
+		})
+	}
+	return append(own, inlined...)
+}
+
+func readTag(field reflect.StructField) string {
+	tag := field.Tag.Get("merge")
+	if field.Tag.Get("kubedoop") == "atomic" && tag != "-" {
+		return strings.TrimSuffix("atomic,"+tag, ",")
+	}
+	return tag
+}
+
+// encodeLayer returns a struct as a JSON tree. It differs from encoding/json in that omitempty does
+// not matter: a nil field is always left out, and an empty list never is.
+func (f *folder) encodeLayer(t *goType, r *Rules, value any) any {
+	return f.encodeValue(t, r, reflect.ValueOf(value), newPath())
+}
+
+func (f *folder) encodeValue(t *goType, r *Rules, v reflect.Value, path []string) any {
+	v = reflect.Indirect(v)
+	switch {
+	case f.err != nil, !v.IsValid(), t.elem != nil && v.IsNil():
+		return nil
+	case len(path) > MaxDepth:
+		f.refuse(path[:1], tooDeep)
+		return nil
+	case hasDirectItems(t, r):
+		items := make([]any, v.Len())
+		for i := range items {
+			items[i] = f.encodeValue(t.elem, r.forEach(), v.Index(i), append(path, formatIndex(i)))
+		}
+		return items
+	case r.Strategy == Deep && t.category == mapType:
+		fields := make(map[string]any, v.Len())
+		keys := v.MapKeys()
+		slices.SortFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(a.String(), b.String()) })
+		for _, key := range keys {
+			fields[key.String()] = f.encodeValue(t.elem, r.forEach(), v.MapIndex(key), append(path, key.String()))
+		}
+		return fields
+	case r.Strategy == Deep && t.category == structType:
+		return f.encodeStruct(t, r, v, path)
+	default:
+		return f.encodeLeaf(t, v, path)
+	}
+}
+
+func (f *folder) encodeStruct(t *goType, r *Rules, v reflect.Value, path []string) map[string]any {
+	fields := make(map[string]any, len(t.fields))
+	for i := range t.fields {
+		field := &t.fields[i]
+		rules := r.Fields[field.jsonName]
+		child, err := v.FieldByIndexErr(field.Index) // fails if an inlined struct is nil
+		// A key is the only field that may be a bare number, and 0 is a key like any other.
+		if rules != nil && err == nil && (!child.IsZero() || child.CanInt() || child.CanUint()) {
+			fields[field.jsonName] = f.encodeValue(field.typ, rules, child, append(path, field.jsonName))
+		}
+	}
+	return fields
+}
+
+func (f *folder) encodeLeaf(t *goType, v reflect.Value, path []string) any {
+	switch {
+	case t.category != scalarType:
+	case v.Kind() == reflect.String:
+		return v.String()
+	case v.Kind() == reflect.Bool:
+		return v.Bool()
+	case v.CanInt():
+		return v.Int()
+	case v.CanUint():
+		return v.Uint()
+	}
+	pointer := reflect.New(t.Type) // MarshalJSON may need a pointer, and may write through it
+	pointer.Elem().Set(v)
+	switch leaf := pointer.Interface().(type) { // common enough for a shortcut
+	case *resource.Quantity:
+		return leaf.String()
+	case *metav1.Duration:
+		return leaf.Duration.String()
+	}
+	var tree any
+	if convertJSON(pointer.Interface(), &tree) != nil {
+		f.refuse(path, notEncodable)
+	}
+	f.checkTree(tree, path)
+	return tree
+}
+
+// decodeTree is the inverse of encodeLayer. It is faster than a detour through JSON text, which it
+// takes only for some leaves.
+func (f *folder) decodeTree(t *goType, r *Rules, tree, into any) {
+	f.decodeValue(t, r, tree, reflect.ValueOf(into))
+}
+
+func (f *folder) decodeValue(t *goType, r *Rules, tree any, v reflect.Value) {
+	if tree == nil || f.err != nil {
+		return
+	}
+	v = allocate(v)
+	fields, _ := tree.(map[string]any)
+	switch {
+	case t.category == scalarType:
+		v.Set(reflect.ValueOf(tree).Convert(t.Type))
+	case hasDirectItems(t, r):
+		items, _ := tree.([]any)
+		v.Set(reflect.MakeSlice(t.Type, len(items), len(items)))
+		for i, item := range items {
+			f.decodeValue(t.elem, r.forEach(), item, v.Index(i))
+		}
+	case r.Strategy != Deep:
+		f.decodeResult(tree, v.Addr().Interface())
+	case t.category == mapType:
+		v.Set(reflect.MakeMapWithSize(t.Type, len(fields)))
+		key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
+		for name, child := range fields {
+			key.SetString(name)
+			elem.SetZero()
+			f.decodeValue(t.elem, r.Each, child, elem)
+			v.SetMapIndex(key, elem)
+		}
+	default:
+		for name, child := range fields {
+			field, target := t.findField(name), v
+			for _, i := range field.Index {
+				target = allocate(target).Field(i)
+			}
+			f.decodeValue(field.typ, r.Fields[name], child, target)
+		}
+	}
+}
+
+// hasDirectItems reports whether a list is encoded and decoded item by item.
+func hasDirectItems(t *goType, r *Rules) bool {
+	return r.Strategy == Keyed || t.category == sliceType && t.elem.category == scalarType
+}
+
+// allocate returns v, or what it points to. It gives a nil pointer a value first.
+func allocate(v reflect.Value) reflect.Value {
+	if v.Kind() == reflect.Pointer && v.IsNil() {
+		v.Set(reflect.New(v.Type().Elem()))
+	}
+	return reflect.Indirect(v)
+}
