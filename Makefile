@@ -44,7 +44,7 @@ demo-containers: plane ## the same operator and its pods as real containers; nee
 
 # --- tests
 
-FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck
+FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride
 
 # A short run of one fuzz target, as a test: so many inputs, however slow the machine. It takes
 # the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.

@@ -70,6 +70,8 @@ var special = map[string][]string{
 	"internal/tree":     {"golang.org/x/term"},
 	"operator/cli":      {"github.com/spf13/cobra"},
 	"operator":          {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
+
+	"cluster/configfile": {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
 }
 
 // apart lists what must not meet although one lies below the other.
