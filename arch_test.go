@@ -40,6 +40,8 @@ var layers = []layer{
 	{[]string{"external"}, client}, // implements an interface that component owns
 	{[]string{"internal/cli"}, nil},
 	{[]string{"internal/connect", "internal/crds", "internal/metrics"}, runtime},
+	{[]string{"internal/certificate"}, runtime},
+	{[]string{"internal/webhook"}, runtime},
 	{[]string{"internal/build", "internal/tree"}, client},
 	{[]string{"internal/spec"}, client},                         // describes an operator to the packages that follow
 	{[]string{"internal/permission"}, client},                   // of an operator that runs, and of the roles that are printed

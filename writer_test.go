@@ -24,10 +24,11 @@ import (
 // writers are the packages that may change what is in a cluster, each with what
 // it writes. Everything else renders, reads, or asks one of them.
 var writers = map[string]string{
-	"apply":               "objects, the status and the finalizers of their owner",
-	"operator":            "events and leases",
-	"internal/permission": "access reviews, for operator",
-	"armaturetest":        "what a test needs before it starts: namespaces and definitions",
+	"apply":                "objects, the status and the finalizers of their owner",
+	"operator":             "events and leases",
+	"internal/permission":  "access reviews, for operator",
+	"internal/certificate": "the CA of the webhooks, and its caBundle",
+	"armaturetest":         "what a test needs before it starts: namespaces and definitions",
 }
 
 func TestOnlyWritersWrite(t *testing.T) {

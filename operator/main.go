@@ -22,6 +22,7 @@ import (
 	"github.com/armature-go/armature/internal/inspect"
 	"github.com/armature-go/armature/internal/manifest"
 	"github.com/armature-go/armature/internal/permission"
+	"github.com/armature-go/armature/internal/webhook"
 )
 
 // Main is the main function of an operator. It runs the command line and ends the process. The
@@ -49,7 +50,7 @@ func execute(ctx context.Context, opts Options, level *slog.LevelVar, args []str
 	root := &cobra.Command{Use: opts.Name, Short: "Runs the custom resources of " + opts.Name}
 	load := sync.OnceValues(opts.spec)
 	root.AddCommand(inspect.Commands(opts.Name, load)...)
-	root.AddCommand(manifest.Commands(opts.Name, load)...)
+	root.AddCommand(manifest.Commands(manifest.Program{Name: opts.Name, Load: load, Webhooks: opts.Webhooks, Chart: opts.Chart})...)
 	root.AddCommand(runCommand(opts, level, serviceAccountDir), versionCommand(opts))
 	return cli.Execute(ctx, root, args, stdout, stderr)
 }
@@ -89,6 +90,7 @@ func runCommand(opts Options, level *slog.LevelVar, accountDir string) *cobra.Co
 	flags.StringVar(&settings.Metrics, "metrics", "", "address to serve metrics on, such as :8080; empty means none")
 	flags.StringVar(&settings.Health, "health", "", "address to serve /healthz and /readyz on, such as :8081; empty means none")
 	flags.BoolVar(&settings.OwnOnly, "own-only", false, "cache only objects of this operator, not all objects of their kinds; for clusters where others have many")
+	manifest.AddWebhookFlags(cmd, opts.Webhooks, (*webhook.Settings)(&settings.Webhooks))
 	cli.AdoptableKindsFlag(cmd, &settings.AdoptableKinds)
 	flags.DurationVar(&settings.Resync, "resync", 0, "how often to reconcile every custom resource although nothing has changed; 0 means every 10 hours")
 	flags.IntVarP(&verbosity, "verbose", "v", 0, "1 also logs decisions that change nothing")

@@ -41,9 +41,14 @@ type Options struct {
 	Version     string                        // of the program; empty means the version that the Go build recorded
 	Scheme      []func(*runtime.Scheme) error // adds the operator's API types to the built-in ones
 	Controllers []Controller
+	Webhooks    []Webhook            // admission and conversion for kinds in CRDs; served only with [Settings.Webhooks]
 	Kinds       []kind.Kind          // kinds that the library does not know, or that this operator judges differently; see [kind.Table.With]
 	CRDs        []fs.FS              // the operator's CustomResourceDefinitions as YAML files: crds prints them, commands validate files against them, and run compares them with those in the cluster
 	Traces      trace.TracerProvider // records a span for each pass, its components and their objects, as docs/tracing.md says; nil means none
+
+	// Chart has files for the Helm chart that the command chart writes, at their paths in the chart,
+	// such as templates/server.yaml. Its values.yaml is appended to the chart's. Nil means none.
+	Chart fs.FS
 
 	// FormerManagers are the field managers of earlier versions of this operator, which nobody
 	// else uses. The operator takes over the fields that they own in its objects and statuses.
@@ -105,6 +110,9 @@ type Settings struct {
 	Health     string        // address to serve /healthz and /readyz on; empty means none
 	OwnOnly    bool          // cache only those objects of managed kinds that have a component label; saves memory where others have many such objects
 	Resync     time.Duration // how often every owner gets a pass besides those that changes cause; 0 means every 10 hours
+
+	// Webhooks say how to serve [Options.Webhooks]. The zero value serves none.
+	Webhooks WebhookSettings
 
 	// AdoptableKinds are the kinds, as Kind or Kind.group, whose objects an owner takes over if
 	// its own annotation [apply.AdoptAnnotation] names them. Whoever may write owners can then
@@ -219,7 +227,11 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 		}
 		defer passes.Register(opts.Name, passes.Operator{Trigger: s.reconciler.revalidateAll, UntilNext: s.reconciler.nextPassDue})()
 	}
-	problems := func(ctx context.Context) []string { return all.problems(ctx, mgr) }
+	webhooks, err := serveWebhooks(mgr, op, opts.Webhooks, settings)
+	if err != nil {
+		return err
+	}
+	problems := func(ctx context.Context) []string { return append(webhooks.Problems(), all.problems(ctx, mgr)...) }
 	if err := serveHealth(ctx, mgr, settings.Health, problems); err != nil {
 		return err
 	}

@@ -14,11 +14,14 @@ import (
 	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/internal/permission"
 	"github.com/armature-go/armature/internal/spec"
+	"github.com/armature-go/armature/internal/webhook"
 )
 
 // rbacCommand prints the roles that an operator needs. They follow from the permissions that a
 // running operator checks, and need no cluster.
-func rbacCommand(name string, load func() (*spec.Operator, error)) *cobra.Command {
+func rbacCommand(p Program) *cobra.Command {
+	name := p.Name
+	var webhooks webhook.Settings
 	var scope permission.Scope
 	var account string
 	var blocking bool
@@ -37,6 +40,7 @@ func rbacCommand(name string, load func() (*spec.Operator, error)) *cobra.Comman
 	flags.StringVar(&scope.LeaseNamespace, LeaseFlag, "", "namespace of the lease for leader election; empty means no election. Without it that is the account's")
 	flags.StringVar(&account, "service-account", "", "namespace/name of the account that gets the roles; without it, no binding is printed")
 	flags.BoolVar(&blocking, "block-owner-deletion", false, "add the permission to update finalizers of the operator's own kinds, which clusters with the admission plugin OwnerReferencesPermissionEnforcement require, such as OpenShift")
+	AddWebhookFlags(cmd, p.Webhooks, &webhooks)
 	output := formatFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		subject, err := parseServiceAccount(account)
@@ -46,12 +50,10 @@ func rbacCommand(name string, load func() (*spec.Operator, error)) *cobra.Comman
 		if subject != nil && !cmd.Flags().Changed(LeaseFlag) {
 			scope.LeaseNamespace, scope.Lease = subject.Namespace, permission.LeaseName(name, scope.Namespaces)
 		}
-		for _, ns := range append(slices.Clone(scope.Namespaces), cmp.Or(scope.LeaseNamespace, "none")) {
-			if len(validation.IsDNS1123Label(ns)) > 0 {
-				return cli.Usagef("%q is no name of a namespace", ns)
-			}
+		if err := validateNamespaces(append(slices.Clone(scope.Namespaces), cmp.Or(scope.LeaseNamespace, "none"))); err != nil {
+			return err
 		}
-		op, err := load()
+		op, set, err := p.resolve(webhooks)
 		if err != nil {
 			return err
 		}
@@ -64,12 +66,22 @@ func rbacCommand(name string, load func() (*spec.Operator, error)) *cobra.Comman
 		if err != nil {
 			return err
 		}
+		permissions = append(permissions, webhookPermissions(set, webhooks)...)
 		if err := writeDocuments(cmd.OutOrStdout(), *output, roleDocuments(rolesFor(name, permissions), subject)); err != nil {
 			return err
 		}
 		return printRemarks(cmd, remarks)
 	}
 	return cmd
+}
+
+func validateNamespaces(all []string) error {
+	for _, ns := range all {
+		if len(validation.IsDNS1123Label(ns)) > 0 {
+			return cli.Usagef("%q is no name of a namespace", ns)
+		}
+	}
+	return nil
 }
 
 // roleDocuments returns the roles to print, each with a binding to the account if there is one.
