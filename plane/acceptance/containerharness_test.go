@@ -12,14 +12,29 @@ import (
 	"github.com/armature-go/armature/plane/oci"
 )
 
+func requireContainers(t *testing.T) {
+	t.Helper()
+	if err := oci.Check(); err != nil || oci.IsRootless() {
+		t.Skipf("needs root, and crun or runc: user %d, %v", os.Geteuid(), err)
+	}
+}
+
+// publicDir returns a temporary directory that every user can read.
+func publicDir(t *testing.T) string {
+	t.Helper()
+	dir := tempDir(t)
+	if err := os.Chmod(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
 // containerFlags builds the program app, and returns the flags of a plane with the image "app", which
 // has it in its PATH. It skips the test on a machine that cannot run containers.
 func containerFlags(t *testing.T) (flags []string, app string) {
 	t.Helper()
-	if err := oci.Check(); err != nil {
-		t.Skipf("needs root, and crun or runc: %v", err)
-	}
-	dir := t.TempDir()
+	requireContainers(t)
+	dir := publicDir(t)
 	app = filepath.Join(dir, "app")
 	build := exec.Command("go", "build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-s -w", "-o", app, "./app")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
@@ -36,13 +51,13 @@ func containerFlags(t *testing.T) (flags []string, app string) {
 type user struct {
 	*testing.T
 
-	dir, ns string
-	app     string // the program, on this machine
+	bin, dir, ns string
+	app          string // the program, on this machine
 }
 
 func (p *instance) user(t *testing.T, app string) user {
 	t.Helper()
-	u := user{T: t, dir: p.dir, ns: p.world(t).ns, app: app}
+	u := user{T: t, bin: p.bin, dir: p.dir, ns: p.world(t).ns, app: app}
 	t.Cleanup(func() {
 		if t.Failed() {
 			state, _ := u.try("", "get", "pods,events")
@@ -54,7 +69,17 @@ func (p *instance) user(t *testing.T, app string) user {
 }
 
 func (u user) command(args ...string) *exec.Cmd {
-	return exec.Command(binary(u.T), append([]string{"kubectl", "--dir", u.dir, "-n", u.ns}, args...)...)
+	return exec.Command(u.bin, append([]string{"kubectl", "--dir", u.dir, "-n", u.ns}, args...)...)
+}
+
+// plane runs a command of plane, which has to succeed.
+func (u user) plane(args ...string) string {
+	u.Helper()
+	out, err := exec.Command(u.bin, args...).CombinedOutput()
+	if err != nil {
+		u.Fatalf("plane %q: %v\n%s", args, err, out)
+	}
+	return string(out)
 }
 
 func (u user) try(stdin string, args ...string) (string, error) {

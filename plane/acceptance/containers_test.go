@@ -4,27 +4,35 @@ import (
 	"bufio"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"k8s.io/client-go/util/cert"
 )
 
+var containerTests = map[string]func(user){
+	"configuration": testConfiguration, "security": testSecurity, "order": testOrder, "failures": testFailures,
+	"termination": testTermination, "services": testServices, "streams": testStreams, "webhook": testWebhook,
+	"nodes": testNodes, "images": testImages, "oom": testOOM,
+}
+
 func TestContainers(t *testing.T) {
 	flags, app := containerFlags(t)
-	p := own(t, append(flags, localImages(t, app)...)...)
-	for name, test := range map[string]func(user){
-		"configuration": testConfiguration, "security": testSecurity, "order": testOrder, "failures": testFailures,
-		"termination": testTermination, "services": testServices, "streams": testStreams, "webhook": testWebhook,
-		"nodes": testNodes, "images": testImages,
-	} {
+	own(t, append(flags, localImages(t, app)...)...).runContainerTests(t, app, slices.Sorted(maps.Keys(containerTests)))
+}
+
+func (p *instance) runContainerTests(t *testing.T, app string, names []string) {
+	t.Helper()
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test(p.user(t, app))
+			containerTests[name](p.user(t, app))
 		})
 	}
 }
@@ -81,15 +89,16 @@ containers:
   image: app
   securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL], add: [CHOWN]}}
   resources: {requests: {cpu: 10m}, limits: {memory: 64Mi, cpu: 1500m}}
-  volumeMounts: [{name: data, mountPath: /data}]
+  volumeMounts: [{name: data, mountPath: /usr/local/bin/data}]
+  workingDir: /usr/local/bin
   args:
   - |
     id; grep -E 'CapBnd|NoNewPrivs|Seccomp:' /proc/self/status
-    touch /data/file /dev/shm/file; stat -c 'group %g' /data/file >/dev/stdout; ! touch /tmp/file
+    touch data/file /dev/shm/file; stat -c 'group %g' data/file >/dev/stdout; ! touch /tmp/file file
     cd /sys/fs/cgroup; cat memory.max cpu.max || cat memory/memory.limit_in_bytes cpu/cpu.cfs_quota_us`)
 	u.status("a", `"phase":"Succeeded"`)
 	contains(u.T, "the log", u.kubectl("logs", "a"), "uid=4321(user4321) gid=4322 groups=4322,4323", "CapBnd:\t0000000000000001", "NoNewPrivs:\t1", "Seccomp:\t2",
-		"group 4323", "Read-only file system", "67108864\n150000")
+		"group 4323", "'/tmp/file': Read-only", "'file': Read-only", "67108864\n150000")
 }
 
 // Init containers run in order, and a sidecar from before the next one until after the last container.
@@ -117,7 +126,6 @@ containers:
 func testFailures(u user) {
 	cases := map[string][]string{ // a spec, and what its status says
 		"crash":    {"containers: [{name: c, image: app, args: ['echo last words; exit 3']}]", `"reason":"CrashLoopBackOff"`, `"exitCode":3`},
-		"oom":      {"containers: [{name: c, image: app, command: [dd, if=/dev/zero, of=/dev/null, bs=200M, count=1], resources: {limits: {memory: 32Mi}}}]", `"reason":"OOMKilled"`, `"exitCode":137`},
 		"command":  {"containers: [{name: c, image: app, command: [no-such-program]}]", `"reason":"StartError"`, "no-such-program"},
 		"root":     {"containers: [{name: c, image: app, args: [id], securityContext: {runAsNonRoot: true}}]", "image will run as root"},
 		"csi":      {"{hostNetwork: true, volumes: [{name: v, csi: {driver: example.com}}], containers: [{name: c, image: app}]}", "plane does not support spec.hostNetwork, spec.volumes[0].csi"},
@@ -140,6 +148,12 @@ func testFailures(u user) {
 		}
 	}
 	u.prints("last words", "logs", "crash", "--previous")
+}
+
+func testOOM(u user) {
+	u.pod("a", "containers: [{name: c, image: app, command: [dd, if=/dev/zero, of=/dev/null, bs=200M, count=1], resources: {limits: {memory: 32Mi}}}]")
+	u.status("a", `"reason":"OOMKilled"`)
+	u.status("a", `"exitCode":137`)
 }
 
 // The hook runs before the signal. A container that ignores the signal keeps its pod until it is killed.
@@ -177,7 +191,7 @@ func testServices(u user) {
 	u.shell("client", "app srv _http._tcp.peers", "the-server.peers."+u.ns+".svc.cluster.local. 8080")
 	u.shell("client", "getent ahostsv4 the-server.peers", "10.245.")
 	u.shell("deployment/web", "app get http://web", "the-server\n")
-	contains(u.T, "the answer on this machine", must(u.T, "enter", "--dir", u.dir, "--", u.app, "get", "http://web."+u.ns), "the-server")
+	contains(u.T, "the answer on this machine", u.plane("enter", "--dir", u.dir, "--", u.app, "get", "http://web."+u.ns), "the-server")
 
 	u.kubectl("exec", "deployment/web", "--", "touch", "/tmp/unready")
 	u.prints("Readiness probe failed: HTTP probe failed with statuscode: 500", "get", "events")

@@ -97,6 +97,7 @@ func readState(t *testing.T, dir string) state {
 
 // instance is a plane in the foreground.
 type instance struct {
+	bin    string
 	dir    string
 	cmd    *exec.Cmd
 	stderr *bytes.Buffer
@@ -106,7 +107,7 @@ type instance struct {
 // launch starts plane up --foreground and returns when it says that it is
 // ready.
 func launch(bin, dir string, flags ...string) (*instance, error) {
-	p := &instance{dir: dir, stderr: &bytes.Buffer{}, done: make(chan struct{})}
+	p := &instance{bin: bin, dir: dir, stderr: &bytes.Buffer{}, done: make(chan struct{})}
 	p.cmd = exec.Command(bin, append([]string{"up", "--foreground", "--dir", dir}, flags...)...)
 	p.cmd.Env = append(os.Environ(), "PLANE_PARENT="+strconv.Itoa(os.Getpid()))
 	p.cmd.Stderr = p.stderr

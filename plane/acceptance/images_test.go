@@ -34,7 +34,7 @@ func imageOf(t *testing.T, app string) v1.Image {
 		var content bytes.Buffer
 		archive := tar.NewWriter(&content)
 		for path, data := range files {
-			archive.WriteHeader(&tar.Header{Name: path, Mode: 0o755, Size: int64(len(data))})
+			archive.WriteHeader(&tar.Header{Name: path, Mode: 0o755, Uid: 7, Size: int64(len(data))})
 			archive.Write(data)
 		}
 		archive.Close()
@@ -52,9 +52,10 @@ func imageOf(t *testing.T, app string) v1.Image {
 // localImages returns the flags for an image in each form that plane reads from this machine.
 func localImages(t *testing.T, app string) []string {
 	t.Helper()
-	dir, img := t.TempDir(), imageOf(t, app)
+	dir, img := publicDir(t), imageOf(t, app)
 	_, err := layout.Write(dir+"/layout", mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: img}))
-	err = errors.Join(err, tarball.WriteToFile(dir+"/docker.tar", name.MustParseReference("saved:1"), img), exec.Command("tar", "-cf", dir+"/oci.tar", "-C", dir+"/layout", ".").Run())
+	err = errors.Join(err, tarball.WriteToFile(dir+"/docker.tar", name.MustParseReference("saved:1"), img), exec.Command("tar", "-cf", dir+"/oci.tar", "-C", dir+"/layout", ".").Run(),
+		exec.Command("chmod", "-R", "a+rX", dir).Run())
 	if err != nil {
 		t.Fatal(err)
 	}

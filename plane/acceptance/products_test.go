@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/armature-go/armature/plane/oci"
 )
 
 // A database keeps its data when its pod is deleted, and when the plane is stopped.
@@ -78,9 +76,7 @@ func TestZooKeeperSurvivesARollingRestart(t *testing.T) {
 
 // The demo fails if a step does not come true. Its operator runs as a Deployment with the printed roles.
 func TestContainersDemo(t *testing.T) {
-	if err := oci.Check(); err != nil {
-		t.Skipf("needs root, and crun or runc: %v", err)
-	}
+	requireContainers(t)
 	demo := exec.Command("../demo/containers.sh")
 	demo.Env = append(os.Environ(), "ARMATURE_PLANE="+binary(t), "CGO_ENABLED=", "GOFLAGS=-buildvcs=false") // as make build compiles the operator
 	t.Parallel()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"syscall"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/armature-go/armature/plane/guard"
 	"github.com/armature-go/armature/plane/network"
+	"github.com/armature-go/armature/plane/oci"
 	"github.com/armature-go/armature/plane/supervise"
 )
 
@@ -37,7 +39,14 @@ func enter(e *env, fs *flag.FlagSet, args []string) error {
 	if s.Containers == "" || agent < 0 {
 		return fmt.Errorf("the plane in %s has no network; start it with --containers", s.Dir)
 	}
-	if err := network.Enter(s.Components[agent].PID, s.Containers); err != nil {
+	runtime.LockOSThread()
+	argv, pid := fs.Args(), s.Components[agent].PID
+	if !oci.IsRootless() {
+		err = network.Enter(pid, s.Containers)
+	} else if argv, err = network.WrapCommand(pid, s.Containers, argv); err == nil {
+		program = argv[0]
+	}
+	if err != nil {
 		return fmt.Errorf("entering the network of the plane: %w", err)
 	}
 	if os.Getenv(guard.ParentEnv) != "" { // the signal that plane run has asked for is set on another thread
@@ -46,7 +55,7 @@ func enter(e *env, fs *flag.FlagSet, args []string) error {
 		}
 	}
 	cmd := exec.Cmd{Env: append(guard.Clean(os.Environ()), "KUBECONFIG="+s.Kubeconfig, "PLANE_DIR="+s.Dir)}
-	return fmt.Errorf("starting %s: %w", program, syscall.Exec(program, fs.Args(), cmd.Environ()))
+	return fmt.Errorf("starting %s: %w", program, syscall.Exec(program, argv, cmd.Environ()))
 }
 
 // findProgram returns the path of the command that follows the flags.

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
 // Source says where on this machine all tags of a repository are.
@@ -63,10 +65,5 @@ func ParseSource(text string) (Source, error) {
 }
 
 func (s Source) isPlainDirectory() bool {
-	return exists(s.Path+"/.") && !exists(filepath.Join(s.Path, "oci-layout"))
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
+	return disk.Has(s.Path+"/.") && !disk.Has(filepath.Join(s.Path, "oci-layout"))
 }

@@ -3,6 +3,8 @@ package image
 import (
 	"path/filepath"
 	"testing"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
 // What is accepted names an existing path, and is found again under its repository with any tag.
@@ -15,7 +17,7 @@ func FuzzParseSource(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if !filepath.IsAbs(s.Path) || !exists(s.Path) || s.At != "" && !filepath.IsAbs(s.At) {
+		if !filepath.IsAbs(s.Path) || !disk.Has(s.Path) || s.At != "" && !filepath.IsAbs(s.At) {
 			t.Fatalf("%q is read as %+v", text, s)
 		}
 		if !s.isPlainDirectory() {

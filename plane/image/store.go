@@ -22,6 +22,7 @@ import (
 	"github.com/moby/go-archive"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/armature-go/armature/plane/internal/disk"
 	"github.com/armature-go/armature/plane/oci"
 )
 
@@ -123,13 +124,13 @@ func (s *Store) unpackLocal(path string) (Image, error) {
 	if img, err := tarball.ImageFromPath(path, nil); err == nil {
 		return s.unpack(img)
 	}
-	if !exists(path + "/.") {
+	if !disk.Has(path + "/.") {
 		dir, err := os.MkdirTemp(s.Dir, "layout")
 		if err != nil {
 			return Image{}, err
 		}
 		defer func() { _ = os.RemoveAll(dir) }()
-		if err := archive.NewDefaultArchiver().UntarPath(path, dir); err != nil {
+		if err := extractArchive(path, dir); err != nil {
 			return Image{}, err
 		}
 		path = dir
@@ -143,6 +144,20 @@ func (s *Store) unpackLocal(path string) (Image, error) {
 		return Image{}, err
 	}
 	return s.unpack(img)
+}
+
+func extractArchive(path, dir string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(archive.Untar(file, dir, tarOptions()), file.Close())
+}
+
+// tarOptions leaves out the owners and devices that only root can create.
+func tarOptions() *archive.TarOptions {
+	rootless := oci.IsRootless()
+	return &archive.TarOptions{NoLchown: rootless, InUserNS: rootless, BestEffortXattrs: rootless}
 }
 
 // findImage returns the first image in an index that runs on this machine.
@@ -178,7 +193,7 @@ func (s *Store) unpack(img v1.Image) (Image, error) {
 	found := Image{ID: id.String(), Config: config.Config, Rootfs: oci.Rootfs{Dir: filepath.Join(s.Dir, id.String())}}
 	s.unpacking.Lock()
 	defer s.unpacking.Unlock()
-	if exists(found.Rootfs.Dir) {
+	if disk.Has(found.Rootfs.Dir) {
 		return found, nil
 	}
 	partial := filepath.Join(s.Dir, "partial")
@@ -190,7 +205,7 @@ func (s *Store) unpack(img v1.Image) (Image, error) {
 		if err != nil {
 			return Image{}, err
 		}
-		if _, err = archive.UnpackLayer(partial, content, nil); err == nil {
+		if _, err = archive.UnpackLayer(partial, content, tarOptions()); err == nil {
 			_, err = io.Copy(io.Discard, content) // the digest is checked at the end
 		}
 		if err := errors.Join(err, content.Close()); err != nil {

@@ -37,7 +37,6 @@ func (c *container) create(spec *corev1.Container, img image.Image) (*instance, 
 	hostname, sandbox := kernelHostname(c.pod()), c.sandbox.Load()
 	config := &specs.Spec{Hostname: hostname, Root: &specs.Root{}, Linux: &specs.Linux{
 		Resources: resourcesOf(spec.Resources),
-		Sysctl:    map[string]string{"net.ipv4.ip_unprivileged_port_start": "0"}, // as containerd has it
 		Namespaces: []specs.LinuxNamespace{
 			{Type: specs.PIDNamespace},
 			{Type: specs.MountNamespace},
@@ -53,7 +52,11 @@ func (c *container) create(spec *corev1.Container, img image.Image) (*instance, 
 	if config.Mounts, err = c.mounts(spec, env); err != nil {
 		return nil, err
 	}
-	created, err := c.runtime.Create(img.Rootfs)
+	mountPoints := []string{config.Process.Cwd}
+	for _, m := range config.Mounts {
+		mountPoints = append(mountPoints, m.Destination)
+	}
+	created, err := c.runtime.Create(img.Rootfs, mountPoints)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +101,10 @@ func resourcesOf(r corev1.ResourceRequirements) *specs.LinuxResources {
 	if milli := r.Limits.Cpu().MilliValue(); milli > 0 {
 		out.CPU.Period, out.CPU.Quota = new(uint64(period)), new(max(1000, milli*period/1000))
 	}
-	if bytes := r.Limits.Memory().Value(); bytes > 0 {
+	if !oci.HasController("cpu") {
+		out.CPU = nil
+	}
+	if bytes := r.Limits.Memory().Value(); bytes > 0 && oci.HasController("memory") {
 		out.Memory = &specs.LinuxMemory{Limit: &bytes, Swap: &bytes}
 	}
 	return out

@@ -66,6 +66,18 @@ func (c *container) runsToCompletion() bool {
 	return slices.Contains(c.init, c) && !podutil.IsRestartableInitContainer(c.spec())
 }
 
+// isInitializing reports whether the pod waits for this init container, which runs. The caller holds the lock.
+func (c *container) isInitializing() bool {
+	return !c.initialized && c.status.State.Running != nil && (c.runsToCompletion() || !*c.status.Started)
+}
+
+// isDone reports whether the container has ended and is not to restart.
+func (c *container) isDone() bool {
+	var end *corev1.ContainerStateTerminated
+	c.read(func() { end = c.status.State.Terminated })
+	return end != nil && !c.shouldRestart(end)
+}
+
 // setState changes the state, and keeps a termination as the last one. The caller holds the lock.
 func (c *container) setState(state corev1.ContainerState) {
 	if c.status.State.Terminated != nil {
@@ -82,13 +94,12 @@ func (c *container) setWaiting(reason, message string) {
 
 // supervise runs the container as often as its restart policy says, and stops it when the context ends.
 func (c *container) supervise(ctx context.Context) {
-	var end *corev1.ContainerStateTerminated
-	c.read(func() { end = c.status.State.Terminated })
-	if end != nil && !c.runsToCompletion() && !c.shouldRestart(end) { // init containers run again in a new sandbox
+	if c.isDone() && !c.runsToCompletion() { // init containers run again in a new sandbox
 		return
 	}
 	for backOff := time.Duration(0); ; backOff = min(max(2*backOff, firstBackOff), maxBackOff) {
-		if end = c.runOnce(ctx); ctx.Err() != nil || !c.shouldRestart(end) {
+		end := c.runOnce(ctx)
+		if ctx.Err() != nil || !c.shouldRestart(end) {
 			return
 		}
 		if end.FinishedAt.Sub(end.StartedAt.Time) > 2*maxBackOff {
@@ -114,6 +125,7 @@ func (c *container) runOnce(ctx context.Context) *corev1.ContainerStateTerminate
 		return nil
 	}
 	end := &corev1.ContainerStateTerminated{StartedAt: c.now(), ContainerID: c.runtime.Name() + "://" + created.ID}
+	c.inform("Created", "Container created")
 	logged, err := c.start(created)
 	c.change(func() {
 		if c.status.ContainerID != "" {
@@ -129,7 +141,7 @@ func (c *container) runOnce(ctx context.Context) *corev1.ContainerStateTerminate
 		c.warn("Failed", "Error: "+err.Error())
 		end.ExitCode, end.Reason, end.Message = 128, "StartError", err.Error()
 	} else {
-		c.cluster.Recorder.Event(c.pod(), corev1.EventTypeNormal, "Started", "Started container "+c.name)
+		c.inform("Started", "Container started")
 		end.ExitCode = c.waitForExit(ctx, created)
 		<-logged
 		end.Reason, end.Message = exitReason(created.Container, end.ExitCode), c.terminationMessage(ctx, end)
@@ -180,15 +192,18 @@ func (c *container) createWithRetries(ctx context.Context) *instance {
 
 func (c *container) backOffFromPull(ctx context.Context, name string, err error, backOff time.Duration) {
 	message := fmt.Sprintf("Failed to pull image %q: %v", name, err)
-	c.warn("Failed", message)
 	switch {
 	case errors.Is(err, image.ErrInvalidName):
+		c.warn("InspectFailed", message)
 		c.setWaiting("InvalidImageName", message)
 	case errors.Is(err, image.ErrNeverPull):
+		c.warn("ErrImageNeverPull", message)
 		c.setWaiting("ErrImageNeverPull", message)
 	default:
+		c.warn("Failed", message)
 		c.setWaiting("ErrImagePull", err.Error())
 		sleep(ctx, firstBackOff)
+		c.inform("BackOff", fmt.Sprintf("Back-off pulling image %q", name))
 		c.setWaiting("ImagePullBackOff", fmt.Sprintf("Back-off pulling image %q: %v", name, err))
 	}
 	sleep(ctx, backOff)
@@ -235,7 +250,7 @@ const minGracePeriod = 2 * time.Second
 // stop runs the preStop hook, sends the stop signal, and kills the container at the end of the grace
 // period. The context ends when the container has exited.
 func (c *container) stop(alive context.Context, started *instance, graceSeconds *int64) {
-	c.cluster.Recorder.Event(c.pod(), corev1.EventTypeNormal, "Killing", "Stopping container "+c.name)
+	c.inform("Killing", "Stopping container "+c.name)
 	grace, over := context.WithCancel(alive)
 	own := c.cluster.Now().Add(seconds(ptr.Deref(graceSeconds, 0)))
 	go func() {

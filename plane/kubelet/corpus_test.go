@@ -3,10 +3,8 @@ package kubelet
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,15 +18,26 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
 
-var update = flag.Bool("update", false, "rewrite golden files")
+// readElsewhere are the fields, with all that is in them, that this package need not read.
+const readElsewhere = "" +
+	// The control plane acts on these.
+	"affinity nodeSelector tolerations topologySpreadConstraints schedulerName schedulingGates schedulingGroup priority " +
+	"priorityClassName preemptionPolicy serviceAccount automountServiceAccountToken volumeClaimTemplate requests " +
+	// We pass these to functions of the kubelet.
+	"httpGet ports fieldRef resourceFieldRef subPathExpr restartPolicy restartPolicyRules readinessGates allowPrivilegeEscalation " +
+	// These pass only with the value that asks for nothing.
+	"os hostUsers shareProcessNamespace privileged procMount mountPropagation recursiveReadOnly " +
+	// The status refuses these when they come to matter.
+	"ephemeralContainers resizePolicy"
 
-// The golden file lists the fields that real pod specs use, and whether plane accepts them. Before a
-// new line says "accepted", make sure that plane acts on the field.
+// Each field of a pod is refused by name, or our code reads a field of that name. The corpus includes
+// the pod of k8s.io/api that has every field, so a new manifest brings nothing new.
 func TestFieldsOfRealPodSpecs(t *testing.T) {
 	specs := map[string]*corev1.PodSpec{}
 	for _, dir := range []string{
 		"../../operators", "../../kind/testdata/sweep", "../acceptance/testdata",
 		moduleDir(t, "..", "k8s.io/kubernetes") + "/test/e2e/testing-manifests",
+		moduleDir(t, "..", "k8s.io/api") + "/testdata/HEAD",
 		moduleDir(t, "../../kind/crdtest", "github.com/cloudnative-pg/cloudnative-pg"),
 	} {
 		if err := readPodSpecs(os.DirFS(dir), specs); err != nil {
@@ -38,8 +47,10 @@ func TestFieldsOfRealPodSpecs(t *testing.T) {
 	if t.Logf("%d different pod specs", len(specs)); len(specs) < 50 {
 		t.Error("want at least 50")
 	}
-	lines := map[string]bool{}
-	index := regexp.MustCompile(`\[\d+\]`)
+	read := map[string]bool{}
+	for _, selector := range regexp.MustCompile(`\.[A-Z]\w*`).FindAllString(readSource(t, "."), -1) {
+		read[strings.ToLower(selector[1:])] = true
+	}
 	for _, spec := range specs {
 		refused := unsupportedFields(spec)
 		tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(spec)
@@ -47,25 +58,34 @@ func TestFieldsOfRealPodSpecs(t *testing.T) {
 			t.Fatal(err)
 		}
 		walk("spec", tree, func(path string, _ any) bool {
-			name := strings.Replace(index.ReplaceAllString(path, ""), "initContainers.", "containers.", 1)
-			if slices.Contains(refused, path) {
-				lines["refused  "+name] = true
+			name, _, _ := strings.Cut(path[strings.LastIndex(path, ".")+1:], "[")
+			if slices.Contains(refused, path) || slices.Contains(strings.Fields(readElsewhere), name) {
 				return false
 			}
-			lines["accepted "+name] = true
-			return !slices.Contains([]string{"spec.affinity", "spec.nodeSelector", "spec.volumes.ephemeral"}, name) // the control plane reads these
+			if !read[strings.ToLower(name)] {
+				t.Errorf("plane ignores %s; act on it, or refuse it in supported.go", path)
+			}
+			return true
 		})
 	}
-	const golden = "testdata/fields.golden.txt"
-	got := strings.Join(slices.Sorted(maps.Keys(lines)), "\n") + "\n"
-	if *update {
-		if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
+}
+
+// readSource returns the Go files in and under a directory as one text, without tests.
+func readSource(t *testing.T, dir string) string {
+	t.Helper()
+	var text strings.Builder
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
+			return err
 		}
+		data, err := os.ReadFile(path)
+		text.Write(data)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if want, err := os.ReadFile(golden); err != nil || got != string(want) {
-		t.Errorf("%s differs (%v); run this test with -update and read the difference", golden, err)
-	}
+	return text.String()
 }
 
 // moduleDir returns where the module cache has a dependency of the module in dir.

@@ -64,7 +64,7 @@ type Kubelet struct {
 	workers map[cache.ObjectName]*worker
 }
 
-// New prepares the runtime and the network. The process must have been started with [oci.CloneFlags].
+// New prepares the runtime and the network. The process must have been started with [oci.ProcessAttributes].
 func New(ctx context.Context, o Options, cluster Cluster) (k *Kubelet, err error) {
 	unix.Umask(0o022) // users in containers read what we make for them; the plane's directory keeps others out
 	k = &Kubelet{

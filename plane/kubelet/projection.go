@@ -14,6 +14,8 @@ import (
 	"k8s.io/kubernetes/pkg/volume/secret"
 	volumeutil "k8s.io/kubernetes/pkg/volume/util"
 	"k8s.io/utils/ptr"
+
+	"github.com/armature-go/armature/plane/oci"
 )
 
 type files = map[string]volumeutil.FileProjection
@@ -82,7 +84,11 @@ func (w *worker) filesOf(ctx context.Context, volume string, source corev1.Volum
 	}
 	if t := source.ServiceAccountToken; t != nil {
 		value, err := w.token(ctx, filepath.Join(volume, t.Path), t)
-		return files{t.Path: {Data: []byte(value), Mode: *mode, FsUser: w.security().RunAsUser}}, err
+		file := volumeutil.FileProjection{Data: []byte(value), Mode: *mode}
+		if !oci.IsRootless() {
+			file.FsUser = w.security().RunAsUser
+		}
+		return files{t.Path: file}, err
 	}
 	all := files{}
 	for _, item := range ptr.Deref(source.DownwardAPI, corev1.DownwardAPIProjection{}).Items {

@@ -13,6 +13,8 @@ import (
 	kubeletstatus "k8s.io/kubernetes/pkg/kubelet/status"
 )
 
+const deadlineMessage = "Pod was active on the node longer than the specified deadline"
+
 // writeStatuses keeps the status of the pod up to date, and deletes the object of a deleted pod once
 // its processes are dead and its status says so.
 func (w *worker) writeStatuses(ctx context.Context) {
@@ -55,7 +57,10 @@ func (w *worker) podStatus(admitted *corev1.Pod) corev1.PodStatus {
 		s.EphemeralContainerStatuses = append(s.EphemeralContainerStatuses, corev1.ContainerStatus{Name: c.Name, Image: c.Image, State: corev1.ContainerState{Waiting: waiting}})
 	}
 	if s.Phase = w.phase(s.ContainerStatuses); w.expired && w.finished {
-		s.Phase, s.Reason, s.Message = corev1.PodFailed, "DeadlineExceeded", "the pod was active for longer than its activeDeadlineSeconds"
+		s.Phase, s.Reason, s.Message = corev1.PodFailed, "DeadlineExceeded", deadlineMessage
+	}
+	if w.finished {
+		w.terminateUnstarted(&s)
 	}
 	sandbox := corev1.PodCondition{Type: corev1.PodReadyToStartContainers, Status: corev1.ConditionFalse}
 	if s.PodIP != "" && !w.finished {
@@ -75,6 +80,9 @@ func (w *worker) podStatus(admitted *corev1.Pod) corev1.PodStatus {
 		conditions = append(conditions, corev1.PodCondition{
 			Type: corev1.PodResizePending, Status: corev1.ConditionTrue, Reason: corev1.PodReasonInfeasible, Message: "plane does not resize running containers",
 		})
+	}
+	if w.unenforced != nil {
+		conditions = append(conditions, *w.unenforced)
 	}
 	for _, c := range conditions {
 		podutil.UpdatePodCondition(&s, &c)
@@ -103,13 +111,33 @@ func (w *worker) statusesOf(containers []*container) []corev1.ContainerStatus {
 	return all
 }
 
+// terminateUnstarted ends the containers of a finished pod whose turn had come, but which never ran.
+func (w *worker) terminateUnstarted(s *corev1.PodStatus) {
+	due := s.ContainerStatuses
+	if len(w.init) > 0 {
+		last := w.init[len(w.init)-1]
+		initialized := last.runsToCompletion() && hasSucceeded(last.status) || slices.ContainsFunc(due, func(c corev1.ContainerStatus) bool { return c.ContainerID != "" })
+		if !initialized {
+			due = s.InitContainerStatuses[:1]
+		}
+	}
+	for i := range due {
+		if due[i].State.Terminated == nil {
+			due[i].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+				ExitCode: 137, Reason: "ContainerStatusUnknown", Message: "the pod ended before the container started",
+			}}
+		}
+	}
+}
+
 func (w *worker) phase(containers []corev1.ContainerStatus) corev1.PodPhase {
 	switch {
 	case w.finished && slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return !hasSucceeded(s) }):
 		return corev1.PodFailed
 	case w.finished:
 		return corev1.PodSucceeded
-	case slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return s.ContainerID == "" }):
+	case slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return s.ContainerID == "" }),
+		slices.ContainsFunc(w.init, (*container).isInitializing):
 		return corev1.PodPending
 	default:
 		return corev1.PodRunning

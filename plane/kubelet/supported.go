@@ -18,7 +18,7 @@ const containerFields = `name image imagePullPolicy command args workingDir port
 // only that value. Everything in a field without a row is honoured, by plane or by the control plane.
 // The table allows rather than forbids, so that a new field of Kubernetes is refused and not ignored.
 var supported = map[string]string{
-	"spec": `volumes initContainers containers ephemeralContainers restartPolicy terminationGracePeriodSeconds activeDeadlineSeconds
+	"pod": `volumes initContainers containers ephemeralContainers restartPolicy terminationGracePeriodSeconds activeDeadlineSeconds
 		dnsPolicy dnsConfig hostname subdomain setHostnameAsFQDN hostAliases enableServiceLinks securityContext imagePullSecrets
 		readinessGates serviceAccountName serviceAccount automountServiceAccountToken os hostUsers=true shareProcessNamespace=false
 		nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName schedulingGates schedulingGroup
@@ -39,10 +39,16 @@ var supported = map[string]string{
 	"grpc":               "port service",
 	"securityContext": `runAsUser runAsGroup runAsNonRoot supplementalGroups supplementalGroupsPolicy fsGroup fsGroupChangePolicy
 		capabilities readOnlyRootFilesystem allowPrivilegeEscalation seccompProfile privileged=false procMount=Default`,
-	"seccompProfile": "type=RuntimeDefault type=Unconfined",
-	"volumes":        "name emptyDir configMap secret downwardAPI projected persistentVolumeClaim ephemeral",
-	"emptyDir":       "medium=Memory sizeLimit",
-	"sources":        "configMap secret downwardAPI serviceAccountToken",
+	"seccompProfile":      "type=RuntimeDefault type=Unconfined",
+	"volumes":             "name emptyDir configMap secret downwardAPI projected persistentVolumeClaim ephemeral",
+	"emptyDir":            "medium=Memory sizeLimit",
+	"sources":             "configMap secret downwardAPI serviceAccountToken",
+	"configMap":           "name items defaultMode optional",
+	"secret":              "name secretName items defaultMode optional",
+	"downwardAPI":         "items defaultMode",
+	"projected":           "sources defaultMode",
+	"items":               "key path mode fieldRef resourceFieldRef",
+	"serviceAccountToken": "audience expirationSeconds path",
 }
 
 // unsupportedFields returns the paths of the fields that plane cannot honour.
@@ -51,7 +57,7 @@ func unsupportedFields(spec *corev1.PodSpec) []string {
 	if err != nil {
 		return []string{"spec: " + err.Error()}
 	}
-	return findUnsupported("spec", "spec", tree)
+	return findUnsupported("spec", "pod", tree)
 }
 
 func findUnsupported(path, name string, value any) (found []string) {

@@ -10,7 +10,8 @@ import (
 
 func TestUnsupportedFields(t *testing.T) {
 	for text, want := range map[string]string{
-		"hostUsers: true":                                           "",
+		"hostUsers: true": "",
+		"volumes: [{ephemeral: {volumeClaimTemplate: {spec: {volumeName: a}}}}]": "",
 		"hostUsers: false":                                          "spec.hostUsers",
 		"nodeSelector: {limits: x, os: z}":                          "",
 		"resources: {limits: {cpu: 1}}":                             "spec.resources",

@@ -141,7 +141,7 @@ func (w *worker) security() corev1.PodSecurityContext {
 // applyFSGroup gives everything in a directory to the pod's fsGroup, with at least these permissions.
 func (w *worker) applyFSGroup(dir string, permissions fs.FileMode) error {
 	security := w.security()
-	if security.FSGroup == nil {
+	if security.FSGroup == nil || oci.IsRootless() { // without root, the user of each container owns the files
 		return nil
 	}
 	root, err := os.OpenRoot(dir) // another pod may change the volume meanwhile

@@ -34,9 +34,12 @@ type worker struct {
 	regular []*container
 	done    chan struct{} // closed when nothing of the pod is left
 
+	unenforced *corev1.PodCondition // nil if the pod gets all that it asks for
+
 	state       sync.Mutex    // guards what follows, and the state of the containers
 	changed     chan struct{} // closed and replaced with each change
 	killAt      time.Time     // the end of the grace period; zero until the pod has to stop
+	initialized bool          // its init containers are through, in this sandbox
 	expired     bool          // it has run into its active deadline
 	finished    bool          // its processes are dead, and none will start
 	removed     bool          // its object is gone
@@ -46,6 +49,7 @@ type worker struct {
 func newWorker(k *Kubelet, pod *corev1.Pod) *worker {
 	w := &worker{Kubelet: k, podDir: filepath.Join(k.dir, "pods", string(pod.UID)), changed: make(chan struct{}), done: make(chan struct{})}
 	w.started = ptr.Deref(pod.Status.StartTime, w.now())
+	w.unenforced = unenforcedCondition(&pod.Spec)
 	w.update(pod)
 	for _, spec := range pod.Spec.InitContainers {
 		w.init = append(w.init, newContainer(w, spec))
@@ -136,6 +140,11 @@ func (w *worker) stopWithin(graceSeconds *int64) {
 	}
 }
 
+// inform emits a Normal event about the pod.
+func (w *worker) inform(reason, message string) {
+	w.cluster.Recorder.Event(w.pod(), corev1.EventTypeNormal, reason, message)
+}
+
 // warn emits a Warning about the pod, unless it repeats the last one.
 func (w *worker) warn(reason, message string) {
 	w.state.Lock()
@@ -151,7 +160,7 @@ func (w *worker) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go w.writeStatuses(ctx)
-	if pod := w.pod(); !podutil.IsPodTerminal(pod) && pod.DeletionTimestamp == nil {
+	if pod := w.pod(); !podutil.IsPodTerminal(pod) && pod.DeletionTimestamp == nil && !w.hasEnded() {
 		w.runUntilStopped(ctx)
 	}
 	if sandbox := w.sandbox.Load(); sandbox != nil {
@@ -163,6 +172,13 @@ func (w *worker) run(ctx context.Context) error {
 		return err
 	}
 	return os.RemoveAll(w.podDir)
+}
+
+// hasEnded reports whether the restart policy leaves nothing to run, so that init containers must not
+// run again either. It is for the status that the last plane has left.
+func (w *worker) hasEnded() bool {
+	return slices.ContainsFunc(w.init, func(c *container) bool { return c.isDone() && !hasSucceeded(c.status) }) ||
+		!slices.ContainsFunc(w.regular, func(c *container) bool { return !c.isDone() })
 }
 
 // runUntilStopped runs the containers until they have ended or the pod has to stop, and returns when all are dead.
@@ -188,6 +204,7 @@ func (w *worker) runUntilStopped(ctx context.Context) {
 	})
 	stopSidecars, initialized := w.initialize(active)
 	if initialized {
+		w.change(func() { w.initialized = true })
 		var running sync.WaitGroup
 		for _, c := range w.regular {
 			running.Go(func() { c.supervise(active) })
@@ -233,6 +250,7 @@ func (w *worker) enforceDeadline(ctx context.Context) {
 		return time.Time{}
 	})
 	if expired {
+		w.inform("DeadlineExceeded", deadlineMessage)
 		w.change(func() {
 			w.expired = true
 			w.stopWithin(w.pod().Spec.TerminationGracePeriodSeconds)

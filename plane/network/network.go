@@ -155,7 +155,8 @@ func (n *Network) connect(s *Sandbox) error {
 		return fmt.Errorf("adding a veth device: %w", err)
 	}
 	return s.do(func() error {
-		return errors.Join(setUp("lo"), setUp("eth0", netip.PrefixFrom(s.IP, podRange.Bits())), netlink.RouteAdd(&netlink.Route{Gw: Gateway.AsSlice()}))
+		return errors.Join(setUp("lo"), setUp("eth0", netip.PrefixFrom(s.IP, podRange.Bits())), netlink.RouteAdd(&netlink.Route{Gw: Gateway.AsSlice()}),
+			os.WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", []byte("0"), 0o644)) // in this namespace only, as containerd has it
 	})
 }
 

@@ -8,10 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
 const cgroupRoot = "/sys/fs/cgroup"
@@ -19,6 +22,12 @@ const cgroupRoot = "/sys/fs/cgroup"
 func isCgroupV2() bool {
 	var stat unix.Statfs_t
 	return unix.Statfs(cgroupRoot, &stat) == nil && stat.Type == unix.CGROUP2_SUPER_MAGIC
+}
+
+// HasController reports whether containers can be limited with a cgroup controller, such as cpu or memory.
+func HasController(name string) bool {
+	enabled, _ := os.ReadFile(filepath.Join(cgroupRoot, "cgroup.controllers")) // v1 has a directory for each instead
+	return !IsRootless() && (slices.Contains(strings.Fields(string(enabled)), name) || disk.Has(filepath.Join(cgroupRoot, name, "tasks")))
 }
 
 // CgroupName returns the name of the cgroup that has all containers of the runtime in dir.
@@ -33,6 +42,9 @@ func (c *Container) cgroup() string { return "/" + CgroupName(c.runtime.dir) + "
 // containers stay within the limits of whoever started the plane. With v2 they cannot, since a cgroup
 // with processes can have no children with limits.
 func mountCgroups() error {
+	if IsRootless() { // we use none, and crun refuses some hierarchies even then
+		return mount("tmpfs", cgroupRoot, "mode=755")
+	}
 	if isCgroupV2() {
 		return nil
 	}

@@ -56,22 +56,22 @@ func (r *Runtime) makeHostLayers() error {
 	return errors.Join(append(errs, os.Symlink("../run", r.runPath("skeleton", "var", "run")))...)
 }
 
-// Create makes the root file system of a new container.
-func (r *Runtime) Create(root Rootfs) (*Container, error) {
+// Create makes the root file system of a new container, in which the runtime can create the mount points.
+func (r *Runtime) Create(root Rootfs, mountPoints []string) (*Container, error) {
 	id := strings.ToLower(rand.Text())
 	c := &Container{ID: id, Root: r.runPath(id, "rootfs"), runtime: r}
-	if err := c.mountRoot(root); err != nil {
+	if err := c.mountRoot(root, mountPoints); err != nil {
 		return nil, errors.Join(err, c.Remove())
 	}
 	return c, nil
 }
 
-func (c *Container) mountRoot(root Rootfs) error {
+func (c *Container) mountRoot(root Rootfs, mountPoints []string) error {
 	r := c.runtime
 	if !root.OnHost {
 		return c.overlay(c.Root, root.Dir)
 	}
-	lower := []string{r.runPath("skeleton"), r.runPath("mask"), "/"}
+	lower := []string{r.runPath("skeleton")}
 	if root.Dir != "" && root.At == "" { // overlayfs refuses a layer inside of another, unless it is a file system of its own
 		wrapped := r.runPath(c.ID, "image")
 		if err := c.mountOverlay(wrapped, "lowerdir="+joinOverlayPaths(root.Dir, r.runPath("empty"))); err != nil {
@@ -79,7 +79,13 @@ func (c *Container) mountRoot(root Rootfs) error {
 		}
 		lower = slices.Insert(lower, 0, wrapped)
 	}
-	if err := c.overlay(c.Root, lower...); err != nil || root.At == "" {
+	var err error
+	if IsRootless() {
+		err = c.mountHostPiecewise(lower, append(mountPoints, root.At))
+	} else {
+		err = c.overlay(c.Root, append(lower, r.runPath("mask"), "/")...)
+	}
+	if err != nil || root.At == "" {
 		return err
 	}
 	target, err := securejoin.SecureJoin(c.Root, root.At)
@@ -101,6 +107,9 @@ func (c *Container) overlay(target string, lower ...string) error {
 }
 
 func (c *Container) mountOverlay(target, options string) error {
+	if IsRootless() {
+		options += ",userxattr"
+	}
 	err := mount("overlay", target, options)
 	if err == nil {
 		c.mounts = slices.Insert(c.mounts, 0, target) // in the order of unmounting

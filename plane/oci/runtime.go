@@ -1,6 +1,6 @@
 // Package oci runs containers with the OCI runtime of the machine.
 //
-// The process that calls [Open] is the first one in namespaces of its own, see [CloneFlags]. It
+// The process that calls [Open] is the first one in namespaces of its own, see [ProcessAttributes]. It
 // inherits the containers as its children, and when it ends, however that happens, the kernel ends
 // them and drops their mounts. Only cgroups outlive it; [RemoveCgroups] removes those.
 package oci
@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -21,14 +22,22 @@ import (
 
 	specs "github.com/opencontainers/runtime-spec/specs-go"
 	"golang.org/x/sys/unix"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
-// CloneFlags returns the namespaces of the process that runs containers.
-func CloneFlags() uintptr {
-	if isCgroupV2() {
-		return unix.CLONE_NEWPID | unix.CLONE_NEWNS
+// ProcessAttributes returns the namespaces of the process that runs containers.
+func ProcessAttributes() *syscall.SysProcAttr {
+	attr := &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWPID | unix.CLONE_NEWNS}
+	switch {
+	case IsRootless():
+		attr.Cloneflags |= unix.CLONE_NEWUSER
+		attr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+		attr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+	case !isCgroupV2():
+		attr.Cloneflags |= unix.CLONE_NEWCGROUP
 	}
-	return unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWCGROUP
+	return attr
 }
 
 // Check returns why this process cannot run containers, and what to do about it; nil if it can.
@@ -38,20 +47,25 @@ func Check() error {
 		return err
 	}
 	cmd := exec.Command(program, "--version")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: CloneFlags() | unix.CLONE_NEWNET}
+	cmd.SysProcAttr = ProcessAttributes()
+	cmd.SysProcAttr.Unshareflags = unix.CLONE_NEWNET | unix.CLONE_NEWNS // some machines grant a user namespace, but no rights in it
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("--containers needs the right to make namespaces (%w); run plane with sudo, or in a privileged container", err)
+		return fmt.Errorf("--containers needs the right to make namespaces (%w); allow user namespaces, or run plane with sudo or in a privileged container", err)
 	}
 	return nil
 }
 
 func findRuntime() (string, error) {
-	for _, name := range []string{"crun", "runc"} {
+	names := []string{"crun", "runc"}
+	if IsRootless() {
+		names = names[:1] // runc refuses a user namespace that has no root
+	}
+	for _, name := range names {
 		if path, err := exec.LookPath(name); err == nil {
 			return path, nil
 		}
 	}
-	return "", errors.New("--containers needs crun or runc in PATH; install the package crun")
+	return "", fmt.Errorf("--containers needs %s in PATH; install the package crun", strings.Join(names, " or "))
 }
 
 // Runtime starts containers. It is safe for concurrent use.
@@ -77,7 +91,7 @@ func Open(dir string) (*Runtime, error) {
 		return nil, fmt.Errorf("detaching mounts from those of the machine: %w", err)
 	}
 	r := &Runtime{program: program, dir: dir}
-	if err := errors.Join(mount("proc", "/proc", ""), mount("tmpfs", r.runPath(), "mode=700"), mountCgroups(), os.RemoveAll(r.layerPath())); err != nil {
+	if err := errors.Join(mount("proc", "/proc", ""), mount("tmpfs", r.runPath(), "mode=700"), mountCgroups(), RemoveLayers(dir)); err != nil {
 		return nil, err
 	}
 	return r, r.makeHostLayers()
@@ -96,6 +110,9 @@ func (r *Runtime) layerPath(names ...string) string {
 	return filepath.Join(r.dir, "layers", filepath.Join(names...))
 }
 
+// RemoveLayers removes what the containers of the runtime in dir have written. None of them may run.
+func RemoveLayers(dir string) error { return disk.RemoveAll((&Runtime{dir: dir}).layerPath()) }
+
 // Container is one run of a container.
 type Container struct {
 	ID      string
@@ -111,6 +128,16 @@ type Container struct {
 func (c *Container) Start(spec *specs.Spec, output *os.File) (err error) {
 	bundle := c.runtime.runPath(c.ID)
 	spec.Version, spec.Root.Path, spec.Linux.CgroupsPath = "1.0.2", c.Root, c.cgroup()
+	if spec.Root.Readonly { // the runtime protects only the topmost mount
+		for _, target := range c.mounts {
+			if path, inside := strings.CutPrefix(target, c.Root+"/"); inside {
+				spec.Linux.ReadonlyPaths = slices.Concat(spec.Linux.ReadonlyPaths, []string{"/" + path})
+			}
+		}
+	}
+	if IsRootless() {
+		makeRootless(spec)
+	}
 	c.process = *spec.Process
 	if err := writeJSON(filepath.Join(bundle, "config.json"), spec); err != nil {
 		return err
@@ -165,6 +192,9 @@ func (r *Runtime) reapOrphans() {
 }
 
 func (r *Runtime) command(args ...string) *exec.Cmd {
+	if IsRootless() {
+		args = append([]string{"--cgroup-manager=disabled"}, args...)
+	}
 	return exec.Command(r.program, append([]string{"--root", r.runPath("state")}, args...)...)
 }
 

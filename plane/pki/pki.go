@@ -11,14 +11,14 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"errors"
 	"fmt"
-	"io/fs"
 	"math/big"
 	"net"
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
 // Users of the API, by the common name of their certificates. All of them are
@@ -75,7 +75,7 @@ func Ensure(dir string, now time.Time) error {
 		return err
 	}
 	for i, c := range certificates() {
-		if exists(filepath.Join(dir, c.file+".crt")) && exists(filepath.Join(dir, c.file+".key")) {
+		if disk.Has(filepath.Join(dir, c.file+".crt")) && disk.Has(filepath.Join(dir, c.file+".key")) {
 			continue
 		}
 		if err := c.write(dir, now, int64(i+1)); err != nil {
@@ -83,11 +83,6 @@ func Ensure(dir string, now time.Time) error {
 		}
 	}
 	return ensureServiceAccountKeys(dir)
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return !errors.Is(err, fs.ErrNotExist)
 }
 
 func (c certificate) write(dir string, now time.Time, serial int64) error {
@@ -153,7 +148,7 @@ func load(dir, file string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 
 func ensureServiceAccountKeys(dir string) error {
 	private, public := filepath.Join(dir, "sa.key"), filepath.Join(dir, "sa.pub")
-	if exists(private) && exists(public) {
+	if disk.Has(private) && disk.Has(public) {
 		return nil
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

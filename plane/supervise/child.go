@@ -61,9 +61,9 @@ func StartBound(cmd *exec.Cmd, sig syscall.Signal) error {
 	return <-f.result
 }
 
-// start runs a component of this binary, in new namespaces if their flags are not 0. Its output is
+// start runs a component of this binary, in new namespaces if the attributes say so. Its output is
 // appended to its log.
-func start(c command, log string, namespaces uintptr) (*child, error) {
+func start(c command, log string, attr *syscall.SysProcAttr) (*child, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("starting %s: %w", c.name, err)
@@ -76,8 +76,8 @@ func start(c command, log string, namespaces uintptr) (*child, error) {
 	cmd := exec.Command(self, append([]string{c.name}, c.args...)...)
 	cmd.Env = guard.Environ(os.Environ())
 	cmd.Stdout, cmd.Stderr = out, out
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Cloneflags: namespaces}
-	if namespaces != 0 { // it cannot see its parent, so only the kernel ends it with us
+	cmd.SysProcAttr, attr.Setpgid = attr, true
+	if attr.Cloneflags != 0 { // it cannot see its parent, so only the kernel ends it with us
 		cmd.Env = append(cmd.Env, guard.SwitchEnv+"=off")
 	}
 	if err := StartBound(cmd, syscall.SIGKILL); err != nil {

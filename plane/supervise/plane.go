@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 	"time"
 
+	"github.com/armature-go/armature/plane/internal/disk"
 	"github.com/armature-go/armature/plane/oci"
 	"github.com/armature-go/armature/plane/proxy"
 )
@@ -159,7 +161,7 @@ func (p *Plane) launch(ctx context.Context, tell func(string)) error {
 	}
 	checks := p.api.furnished(p.opts.Nodes)
 	if p.opts.Containers {
-		checks = append(checks, check{"the network of the pods", func(context.Context) bool { return exists(p.layout.socket("egress")) }})
+		checks = append(checks, check{"the network of the pods", func(context.Context) bool { return disk.Has(p.layout.socket("egress")) }})
 	}
 	for _, c := range checks {
 		if err := c.await(ctx); err != nil {
@@ -195,11 +197,11 @@ func (p *Plane) start(c command, mode logMode) error {
 			return fmt.Errorf("starting %s: %w", c.name, err)
 		}
 	}
-	var namespaces uintptr
+	attr := &syscall.SysProcAttr{}
 	if c.name == Agent && p.opts.Containers {
-		namespaces = oci.CloneFlags()
+		attr = oci.ProcessAttributes()
 	}
-	ch, err := start(c, log, namespaces)
+	ch, err := start(c, log, attr)
 	if err != nil {
 		return err
 	}
@@ -268,6 +270,9 @@ func (p *Plane) Close() error {
 		wg.Go(func() { ch.stop(stopLimit) })
 	}
 	wg.Wait()
+	if p.opts.Containers {
+		_ = oci.RemoveLayers(p.layout.containersDir()) // the next start tries again, and reports it
+	}
 	p.release()
 	if err := p.Err(); err != nil && !errors.Is(err, context.Canceled) {
 		s := p.Status()

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/armature-go/armature/plane/internal/disk"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -224,7 +226,7 @@ func TestSweepSparesWhatLives(t *testing.T) {
 	}
 	_ = alive.Close()
 	Sweep(filepath.Join(root, "run-alive"))
-	if exists(filepath.Join(root, "run-alive")) {
+	if disk.Has(filepath.Join(root, "run-alive")) {
 		t.Error("what has ended stays")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/armature-go/armature/plane/internal/disk"
 	"github.com/armature-go/armature/plane/oci"
 )
 
@@ -23,7 +24,7 @@ func Remove(dir string) error {
 		if slices.Contains([]string{portFile, "lock"}, e.Name()) {
 			continue
 		}
-		if err := os.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
+		if err := disk.RemoveAll(filepath.Join(dir, e.Name())); err != nil {
 			return err
 		}
 	}
@@ -40,7 +41,7 @@ func Sweep(pattern string) {
 	}
 	for _, dir := range dirs {
 		l := layoutOf(dir)
-		if mine(dir) != nil || !exists(l.path(portFile)) || !exists(l.path("lock")) {
+		if mine(dir) != nil || !disk.Has(l.path(portFile)) || !disk.Has(l.path("lock")) {
 			continue // not a plane's, or that of one which is just starting
 		}
 		lock, err := l.lock()
@@ -53,9 +54,4 @@ func Sweep(pattern string) {
 		}
 		_ = lock.Close()
 	}
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }
