@@ -46,33 +46,57 @@ demo-containers: plane ## the same operator and its pods as real containers; nee
 
 FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride
 
-# A short run of one fuzz target, as a test: so many inputs, however slow the machine. It takes
-# the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
-fuzz = go test -c -o bin/fuzz.test ./$(1) && cd $(1) && go tool test2json -p github.com/armature-go/armature/$(1) \
-  $(CURDIR)/bin/fuzz.test -test.v=test2json -test.run=NONE -test.fuzz=^$(2)$$ -test.fuzztime=1000x -test.fuzzcachedir=$(CURDIR)/bin/fuzz
+# Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
+# share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
+fuzz = go test -c -vet=off -ldflags=-s -o bin/fuzz/$(1).test ./$(1) && cd $(1) && \
+  for target in $(notdir $(filter $(1)/Fuzz%,$(FUZZED))); do go tool test2json -p github.com/armature-go/armature/$(1) \
+  $(CURDIR)/bin/fuzz/$(1).test -test.v=test2json -test.run=NONE -test.fuzz=^$$target$$ -test.fuzztime=1000x -test.parallel=1 \
+  -test.fuzzcachedir=$(CURDIR)/bin/fuzz/$(1) || exit; done
 
 # Packages whose tests let goroutines share memory run under the race detector, and only there. Those of
 # operator use apply from many goroutines; its own tests do not.
-RACED := ./armaturetest/... ./component/... ./internal/... ./operator/...
-PLAIN  = $(filter-out $(shell go list $(RACED)),$(shell go list ./...))
+RACED := ./operator/... ./armaturetest/... ./component/... ./internal/...
+
+# Packages that take a minute or more, the slowest first. Each is a job of its own.
+SLOW := ./cmd/armature/command ./operators/webapp ./kind ./apply
+
+# Packages of the root module whose tests run real containers. Like plane, each has the machine to itself.
+CONTAINERS := $(wildcard ./operators/zookeeper ./operators/trino ./operators/terdut/demo)
+
+PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS)),$(shell go list ./...)))
+
+# A job tests one package at a time. Three keep two cores busy while one waits; more would starve
+# tests that have deadlines. The linter has vetted everything.
+JOBS ?= 3
+SHORT := -short
+TEST_FLAGS = $(SHORT) -vet=off -count=1 -p=1 -timeout=20m -json
+
+# Compilers, linkers, API servers and tests all spend less time collecting garbage.
+TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
 
 .PHONY: test
 test: build bin/testsum ## every test of every module
-	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt -slowest 20 \
-	  'go test -race -count=1 -parallel=$(PARALLEL) -timeout=20m -json $(RACED)' \
-	  'go test -count=1 -parallel=$(PARALLEL) -timeout=20m -json $(PLAIN)' \
-	  '$(PLANE_ENV) go test -C plane $(PLANE_FLAGS) -vet=off -count=1 -timeout=20m -json ./...' \
-	  'go test -C tools -count=1 -timeout=20m -json ./...' \
-	  'go test -C bench -count=1 -json ./...' \
-	  'go test -C kind/crdtest -count=1 -timeout=20m -json ./...' \
-	  $(foreach target,$(FUZZED),'$(call fuzz,$(patsubst %/,%,$(dir $(target))),$(notdir $(target)))')
+	$(TEST_ENV) bin/testsum -skips testskips.txt -slowest 20 -jobs $(JOBS) \
+	  -alone '$(PLANE_ENV) go test -C plane $(PLANE_FLAGS) -vet=off -count=1 -timeout=20m -json ./...' \
+	  $(foreach package,$(CONTAINERS),-alone 'go test $(TEST_FLAGS) $(package)') \
+	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
+	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(PLAIN)' \
+	  'go test -C tools $(TEST_FLAGS) ./...' \
+	  $(foreach package,$(SLOW),'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(package)') \
+	  'go test -C kind/crdtest $(TEST_FLAGS) ./...' \
+	  'go test -C bench $(TEST_FLAGS) ./...' \
+	  $(foreach package,$(sort $(dir $(FUZZED))),'$(call fuzz,$(package:/=))')
+
+.PHONY: test-long
+test-long: ## the same tests with all their generated cases
+	$(MAKE) test SHORT=
 
 # Tests wait for API servers more than they compute.
 PARALLEL ?= 6
 
 .PHONY: race
 race: build bin/testsum ## all tests of the library under the race detector
-	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt 'go test -race -count=1 -parallel=$(PARALLEL) -timeout=30m -json ./...'
+	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt 'go test -race -count=1 -p=1 -parallel=$(PARALLEL) -timeout=30m -json ./...'
 
 .PHONY: outside
 outside: ## follow the first guide as somebody does who has no checkout

@@ -63,7 +63,7 @@ var special = map[string][]string{
 	"merge":             {"sigs.k8s.io/json"},
 	"schema":            {"go.yaml.in/yaml/v3"},
 	"schema/crd":        {"k8s.io/apiextensions-apiserver", "k8s.io/apiserver/pkg", "k8s.io/kube-openapi/pkg/validation", "sigs.k8s.io/json"},
-	"armaturetest":      {"github.com/Masterminds/semver/v3", "k8s.io/apiextensions-apiserver", "sigs.k8s.io/yaml"},
+	"armaturetest":      {"github.com/Masterminds/semver/v3", "github.com/prometheus/client_golang", "k8s.io/apiextensions-apiserver", "sigs.k8s.io/yaml"},
 	"internal/cli":      {"github.com/spf13/cobra"},
 	"internal/crds":     {"sigs.k8s.io/yaml"},
 	"internal/inspect":  {"github.com/spf13/cobra", "sigs.k8s.io/yaml"},

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,10 +12,12 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/discovery"
@@ -280,17 +283,33 @@ func (r Requests) plus(e auditEvent) Requests {
 	return r
 }
 
+const passMetric = "controller_runtime_reconcile_total"
+
+// passCounter gathers only controller-runtime's counter of passes: tests poll it, and the whole
+// registry has the histograms of every controller that ever ran. The counter is not exported, but
+// registering an equal one returns it. If that fails, the whole registry gives the same numbers.
+var passCounter = sync.OnceValue(func() prometheus.Gatherer {
+	equal := prometheus.NewCounterVec(prometheus.CounterOpts{Name: passMetric, Help: "Total number of reconciliations per controller"}, []string{"controller", "result"})
+	registered, ok := errors.AsType[prometheus.AlreadyRegisteredError](metrics.Registry.Register(equal))
+	if !ok {
+		return metrics.Registry
+	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(registered.ExistingCollector)
+	return registry
+})
+
 // Passes returns how many passes the controllers of an operator in this process have made. The
 // name is that in operator.Options.
 func Passes(tb testing.TB, operator string) int {
 	tb.Helper()
-	families, err := metrics.Registry.Gather()
+	families, err := passCounter().Gather()
 	if err != nil {
 		tb.Fatalf("reading the metrics: %v", err)
 	}
 	sum := 0.0
 	for _, f := range families {
-		if f.GetName() != "controller_runtime_reconcile_total" {
+		if f.GetName() != passMetric {
 			continue
 		}
 		for _, m := range f.GetMetric() {

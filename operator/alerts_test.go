@@ -116,8 +116,9 @@ func slowDown(histogram string) func(*scrapedSeries) {
 	}
 }
 
+// The scenarios run before the parallel tests. Those leave the series of hundreds of operators in the
+// shared registry, which makes each scrape take seconds.
 func TestAlerts(t *testing.T) {
-	t.Parallel()
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Skip("needs promtool, of the Debian package prometheus")
 	}

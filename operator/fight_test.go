@@ -30,6 +30,15 @@ func setUpTruce(t *testing.T) *fixture {
 	return f
 }
 
+// assertQuietAfterFight is quiet with a second attempt. The last write of a fight may come after its
+// report, and AssertQuiet forgives no late write while the operator pauses.
+func (f *fixture) assertQuietAfterFight() {
+	f.Helper()
+	if f.cluster.Unrest(f, f.name, f.ns) != "" {
+		f.quiet()
+	}
+}
+
 // created calls a function for each creation of a ConfigMap of that name, and counts them.
 func (f *fixture) created(name string, do func(*corev1.ConfigMap)) *atomic.Int32 {
 	f.Helper()
@@ -90,7 +99,7 @@ func TestAnObjectThatIsDeletedOnSight(t *testing.T) {
 	}
 	f.wait("a", "Ready False Blocked")
 	f.warned(told)
-	f.quiet()
+	f.assertQuietAfterFight()
 	n = made.Load()
 	f.edit(x, "two")
 	f.eventually("made", func() string {
@@ -119,7 +128,7 @@ func TestTwoVersionsWithoutALease(t *testing.T) {
 	f.run(configMaps, version("added"))
 	f.create("a", "one")
 	f.warned("ConfigMap added: ", "another instance", "(--lease-namespace)") // from the one that notices first
-	f.quiet()
+	f.assertQuietAfterFight()
 	if n := made.Load(); n > 6 {
 		t.Errorf("it was made %d times", n)
 	}
@@ -158,7 +167,7 @@ func TestAnOperatorThatNeverRendersTheSame(t *testing.T) {
 		t.Errorf("generation %d, %v", d.Generation, err)
 	}
 	f.wait("a", "PodsReady True Healthy this operator itself renders")
-	f.quiet()
+	f.assertQuietAfterFight()
 }
 
 // An object name with a random part differs in each pass. The operator does not create and
@@ -174,7 +183,7 @@ func TestAnOperatorThatNamesAtRandom(t *testing.T) {
 	})
 	f.create("a", "one")
 	f.wait("a", "StoreReady False Blocked this operator itself makes a ConfigMap of another name in each pass")
-	f.quiet()
+	f.assertQuietAfterFight()
 	pod := f.configMap("pod")
 	if err := f.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
 		t.Fatal(err)

@@ -150,12 +150,15 @@ type fixture struct {
 	now     func() time.Time // nil means the system clock
 }
 
+// installOnce installs the definitions that all tests share.
+var installOnce sync.Once
+
 // setUp creates a namespace on the shared server.
 func setUp(t *testing.T) *fixture {
 	t.Helper()
 	t.Parallel()
 	cluster := armaturetest.Server(t)
-	cluster.InstallCRDs(t, os.DirFS("../testdata/crd"))
+	installOnce.Do(func() { cluster.InstallCRDs(t, os.DirFS("../testdata/crd")) })
 	ns := cluster.Namespace(t)
 	return &fixture{T: t, WithWatch: cluster.Client(t, addThings), cluster: cluster, ns: ns, name: "op-" + ns}
 }

@@ -12,7 +12,7 @@ import (
 // The program builds a few documents with the command line of this checkout, and tells of it.
 func TestFiguresAreWritten(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "armature")
-	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../cmd/armature", "-o", program, ".")
+	build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../cmd/armature", "-ldflags=-s", "-o", program, ".")
 	build.Env = append(os.Environ(), "GOWORK=off")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

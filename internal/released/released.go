@@ -2,6 +2,7 @@
 package released
 
 import (
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"os"
@@ -29,12 +30,38 @@ func Build(tb testing.TB, root string, packages map[string]string) (programs str
 		tb.Logf("this clone does not have the released commit %s, so nothing is compared; git fetch --unshallow gets it", commit)
 		return "", false
 	}
-	source, programs := tb.TempDir(), tb.TempDir()
-	run(tb, `git -C "$0" archive "$1" | tar -x -C "$2"`, root, commit, source)
+	source, programs := CacheSource(tb, commit, func(dir string) {
+		run(tb, `git -C "$0" archive "$1" | tar -x -C "$2"`, root, commit, dir)
+	}), tb.TempDir()
 	for module, program := range packages {
-		run(tb, `cd "$0" && GOWORK=off go build -ldflags="-s -w" -o "$1/" "$2"`, filepath.Join(source, module), programs, program)
+		run(tb, `cd "$0" && GOWORK=off go build -buildvcs=false -ldflags="-s -w" -o "$1/" "$2"`, filepath.Join(source, module), programs, program)
 	}
 	return programs, true
+}
+
+// CacheSource returns a directory in the user's cache, which write fills unless an earlier test has.
+// The name must change with the content. Go's build cache goes by path, so it would compile sources
+// in a temporary directory each time.
+func CacheSource(tb testing.TB, name string, write func(dir string)) string {
+	tb.Helper()
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		cache = tb.TempDir()
+	}
+	dir := filepath.Join(cache, "armature-test", name)
+	if _, err := os.Stat(dir); err == nil {
+		return dir
+	}
+	partial := dir + "." + rand.Text()
+	if err := os.MkdirAll(partial, 0o755); err != nil {
+		tb.Fatal(err)
+	}
+	defer func() { _ = os.RemoveAll(partial) }() // nothing reads what is left
+	write(partial)
+	if err := os.Rename(partial, dir); err != nil && !errors.Is(err, fs.ErrExist) { // another test may be faster
+		tb.Fatal(err)
+	}
+	return dir
 }
 
 func run(tb testing.TB, script string, args ...string) {

@@ -36,7 +36,7 @@ func TestReleasedDataIsTakenOver(t *testing.T) {
 		return
 	}
 	former, today := filepath.Join(before, "webapp-operator"), filepath.Join(t.TempDir(), "webapp-operator")
-	if out, err := exec.Command("go", "build", "-o", today, "../cmd/webapp-operator").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", today, "../cmd/webapp-operator").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	cluster := armaturetest.Server(t)

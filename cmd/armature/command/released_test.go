@@ -22,11 +22,11 @@ func TestReleasedCommandLines(t *testing.T) {
 	if !ok {
 		return
 	}
-	dir := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", dir+"/", "../../../operators/cmd/webapp-operator", "..").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+	built, err := build()
+	if err != nil {
+		t.Fatal(err)
 	}
-	former, today := programDir(before), programDir(dir)
+	former, today := programDir(before), programDir(filepath.Dir(built.armature))
 	for _, program := range []string{"armature", "webapp-operator"} {
 		flags := 0
 		for _, line := range former.flags(t, program) {
@@ -40,7 +40,7 @@ func TestReleasedCommandLines(t *testing.T) {
 		}
 	}
 
-	wrong := filepath.Join(dir, "wrong.yaml")
+	wrong := filepath.Join(t.TempDir(), "wrong.yaml")
 	if err := os.WriteFile(wrong, []byte("apiVersion: examples.armature.dev/v1alpha1\nkind: WebApp\nmetadata: {name: shop}\nspec: {replicas: many, colour: red}\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}

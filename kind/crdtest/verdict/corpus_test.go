@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"testing"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
@@ -40,6 +41,9 @@ var corpora = map[string]*corpus{}
 // corpusOf is the corpus of a kind. Another version with the same schema has the same one,
 // in which no sound objects are known.
 func corpusOf(ctx context.Context, k *kind, set *crd.Set) *corpus {
+	if testing.Short() && slices.Contains(largeKinds, k.crd.Spec.Names.Kind) {
+		return &corpus{kind: k, known: map[string]map[string]any{}}
+	}
 	of := k.crd.Name + encoded(k.schema)
 	if corpora[of] == nil {
 		corpora[of] = newCorpus(ctx, k, set, *seed)

@@ -44,6 +44,9 @@ var modules = map[string]string{
 	"sigs.k8s.io/gateway-api":                               "config/crd/standard",
 }
 
+// largeKinds take most of the time. With -short they get the written samples, and no generated ones.
+var largeKinds = []string{"Challenge", "Cluster", "ClusterIssuer", "GRPCRoute", "HTTPRoute", "Issuer", "Pooler"}
+
 // own is where package crd has a definition with every class of rule, and objects.
 const own = "../../../schema/crd/testdata"
 
@@ -60,8 +63,22 @@ func moduleDir(t *testing.T, module string) string {
 	return strings.TrimSpace(string(dir))
 }
 
-// load reads all definitions.
+var loaded struct {
+	set   *crd.Set
+	kinds []*kind
+	files fstest.MapFS
+}
+
+// load returns all definitions, which it reads once.
 func load(t *testing.T) (*crd.Set, []*kind, fstest.MapFS) {
+	t.Helper()
+	if loaded.set == nil {
+		loaded.set, loaded.kinds, loaded.files = readDefinitions(t)
+	}
+	return loaded.set, slices.Clone(loaded.kinds), loaded.files
+}
+
+func readDefinitions(t *testing.T) (*crd.Set, []*kind, fstest.MapFS) {
 	t.Helper()
 	var sources []crd.Source
 	var kinds []*kind
@@ -442,6 +459,9 @@ func (c *tally) report(t *testing.T, rules, update []rule) {
 		complain = t.Logf
 	}
 	for _, s := range shadowed {
+		if testing.Short() && !slices.ContainsFunc(rules, func(r rule) bool { return strings.Contains("never kept: "+r.String(), s.rule) }) {
+			continue // a rule of a large kind
+		}
 		before := len(missing)
 		missing = slices.DeleteFunc(missing, func(text string) bool { return strings.Contains(text, s.rule) })
 		if len(missing) == before {

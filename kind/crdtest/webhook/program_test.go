@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/armature-go/armature/internal/released"
 )
 
 // buildAdmission builds testdata/admission against a copy of the operator. One type constraint
@@ -17,22 +20,20 @@ import (
 func buildAdmission(t *testing.T, source string) string {
 	t.Helper()
 	const module, patched = "github.com/cloudnative-pg/cloudnative-pg", "pkg/specs/podspec_diff.go"
+	patch := strings.Replace(readFile(t, filepath.Join(source, patched)), "[V comparable]", "[V any]", 1)
+	copied := released.CacheSource(t, fmt.Sprintf("cloudnative-pg-%x", sha256.Sum256([]byte(source+patch))), func(dir string) {
+		for _, name := range []string{"api", "internal", "pkg"} {
+			if err := os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(source, name))); err != nil {
+				t.Fatal(err)
+			}
+		}
+		writeFiles(t, dir, map[string]string{patched: patch, "go.mod": readFile(t, filepath.Join(source, "go.mod"))})
+	})
 	dir := t.TempDir()
-	for _, name := range []string{"api", "internal", "pkg"} {
-		if err := os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(source, name))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for name, text := range map[string]string{
-		patched:    strings.Replace(readFile(t, filepath.Join(source, patched)), "[V comparable]", "[V any]", 1),
-		"go.mod":   readFile(t, filepath.Join(source, "go.mod")),
-		"test.mod": readFile(t, "../go.mod") + fmt.Sprintf("replace %s => %q\n", module, dir),
+	writeFiles(t, dir, map[string]string{
+		"test.mod": readFile(t, "../go.mod") + fmt.Sprintf("replace %s => %q\n", module, copied),
 		"test.sum": readFile(t, "../go.sum"),
-	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	})
 	program := filepath.Join(dir, "admit")
 	cmd := exec.CommandContext(t.Context(), "go", "build", "-modfile", filepath.Join(dir, "test.mod"), "-ldflags=-s", "-o", program, module+"/admission")
 	cmd.Env = append(os.Environ(), "GOWORK=off")
@@ -40,6 +41,15 @@ func buildAdmission(t *testing.T, source string) string {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return program
+}
+
+func writeFiles(t *testing.T, dir string, files map[string]string) {
+	t.Helper()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 // webhooks is the running program.
