@@ -66,7 +66,7 @@ func (l *namespaceListWatcher) list(ctx context.Context, opts metav1.ListOptions
 
 func (l *namespaceListWatcher) watch(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
 	w, err := l.WatchWithContext(ctx, opts)
-	if err == nil && opts.SendInitialEvents != nil && *opts.SendInitialEvents { // such a watch begins with a list
+	if err == nil && (opts.ResourceVersion == "0" || opts.SendInitialEvents != nil && *opts.SendInitialEvents) { // such a watch begins with all objects
 		l.listed = true
 		l.parent.remove(l)
 	}
