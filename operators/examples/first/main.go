@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/object"
@@ -63,6 +64,9 @@ func server(site *Website) *appsv1.Deployment {
 						Name:         "server",
 						Image:        "nginx:1.29",
 						VolumeMounts: []corev1.VolumeMount{{Name: "text", MountPath: "/usr/share/nginx/html"}},
+						ReadinessProbe: &corev1.Probe{PeriodSeconds: 2, ProbeHandler: corev1.ProbeHandler{
+							HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt(80)},
+						}},
 					}},
 					Volumes: []corev1.Volume{{
 						Name: "text",

@@ -31,6 +31,10 @@ spec:
       containers:
       - image: nginx:1.29
         name: server
+        readinessProbe:
+          httpGet:
+            port: 80
+          periodSeconds: 2
         volumeMounts:
         - mountPath: /usr/share/nginx/html
           name: text
