@@ -125,6 +125,8 @@ func (a *Applier) Apply(ctx context.Context, owner object.Object, component stri
 	}
 	if err == nil && req.options.GrowStorage {
 		res, err = a.growClaims(ctx, req, res)
+	} else if err == nil && req.waitsForClaim != "" {
+		err = condition.NewWait(req.waitsForClaim, growingRecheck)
 	}
 	if err != nil {
 		return Result{}, a.addMissingFinalizerPermission(ctx, req, classifyError(err, "patch", req.key))

@@ -131,7 +131,7 @@ func classifyError(err error, verb string, key object.Key) error {
 		return condition.NewWait(fmt.Sprintf("namespace %q does not exist yet", key.Namespace), namespaceRetry)
 	case apierrors.IsTooManyRequests(err):
 		wait := condition.NewWait(fmt.Sprintf("the API server is busy and asks to wait before %s %s", gerunds[verb], key.Short()), cmp.Or(retryAfter(err), throttledRetry))
-		wait.Reason = condition.Throttled
+		wait.Throttled = true
 		return wait
 	case retryAfter(err) > 0:
 		return condition.NewWait(fmt.Sprintf("the API server is busy and asks to wait before %s %s", gerunds[verb], key.Short()), retryAfter(err))

@@ -56,7 +56,7 @@ func (a *Applier) newRequest(ctx context.Context, owner object.Object, component
 	metadata := ensureMap(req.tree, "metadata")
 	ensureMap(metadata, "labels")[ComponentLabel] = component
 	req.markOwned(metadata)
-	if req.options.GrowStorage {
+	if req.options.GrowStorage || req.options.WaitForClaims {
 		if req.waitsForClaim, err = a.limitReplicas(ctx, req); err != nil {
 			return request{}, a.addMissingPermissions(ctx, err)
 		}

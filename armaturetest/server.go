@@ -66,6 +66,9 @@ var shared = sync.OnceValues(start)
 
 func start() (*Cluster, error) {
 	c := &Cluster{kubeconfig: os.Getenv(envKubeconfig)}
+	if os.Getenv(envInside) != "" { // both variables are those of the plane that has started this process
+		c.kubeconfig, c.audit = os.Getenv("KUBECONFIG"), filepath.Join(os.Getenv("PLANE_DIR"), "audit.log")
+	}
 	if c.kubeconfig == "" {
 		plane, err := findPlane()
 		if err != nil {

@@ -57,6 +57,9 @@ func ResourceStatuses(owner Owner) *[]api.ResourceStatus {
 	return nil
 }
 
+// NameOf returns the name of the component that has applied a live object; empty if none has.
+func NameOf(live object.Object) string { return live.GetLabels()[apply.ComponentLabel] }
+
 // Resource is one entry in the list of a component.
 type Resource = resource.Resource
 
@@ -73,6 +76,11 @@ type Component struct {
 	Resources     []Resource     // in the order in which they depend on each other
 	Status        func() any     // returns the fields of the owner's status that the component reports beside its condition; nil for none. See [Report].Status
 	Err           error          // why the component could not be built: the pass ignores its resources, and the other components go on
+
+	// Reword is for an API that has its own names for reasons and events. It gets the report of
+	// each pass, and returns the reason to show and further notes, which only become events. A
+	// reason is ignored unless it is registered with the status that the condition has.
+	Reword func(Report) (condition.Reason, []Note)
 
 	// Deprecated: use Prerequisites.
 	After []Prerequisite
@@ -199,6 +207,10 @@ type Change struct {
 	Key    object.Key
 	Op     object.Op // empty in a plan that cannot tell before another change is made
 	Cause  string    // why, in a few words
+
+	// Only the change of an [Action] has the following. Its Cause is the whole message of its event.
+	Reason  string
+	Warning bool
 
 	// Only a plan has the following; see [Plan].
 	Plan         *apply.Plan // how the object changes; nil where Op is empty

@@ -64,7 +64,7 @@ func nestedString(obj object.Object, path []string) (string, error) {
 // hashConfig hashes the values that the pods of a workload read.
 func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[string]any) (string, error) {
 	var spec corev1.PodSpec
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(podSpec, &spec); err != nil {
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(keepConfigReferences(podSpec), &spec); err != nil {
 		return "", &condition.InvalidError{Field: e.key.Short(), Problem: "its pod template cannot be read: " + err.Error()}
 	}
 	h := sha256.New()
@@ -89,6 +89,21 @@ func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[stri
 		}
 	}
 	return hex.EncodeToString(h.Sum(nil)), nil
+}
+
+// keepConfigReferences returns the parts of a pod spec that [kind.ConfigReferences] reads.
+func keepConfigReferences(podSpec map[string]any) map[string]any {
+	kept := map[string]any{"volumes": podSpec["volumes"]}
+	for _, list := range []string{"initContainers", "containers"} {
+		containers, _ := podSpec[list].([]any) // the server refuses anything else
+		environments := make([]any, len(containers))
+		for i, item := range containers {
+			c, _ := item.(map[string]any)
+			environments[i] = map[string]any{"env": c["env"], "envFrom": c["envFrom"]}
+		}
+		kept[list] = environments
+	}
+	return kept
 }
 
 // dataFields are the fields in which a stored ConfigMap or Secret has its values.
@@ -159,7 +174,7 @@ func restartsOnConfigChange(c Component) bool {
 // writeValues writes the values that count to a hash. The UID of a Secret salts its
 // values, so that somebody who may only read pods cannot test guesses against the hash.
 func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, counts func(key string) bool) error {
-	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
+	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(dropMetadata(live))
 	if err != nil {
 		return err
 	}
@@ -177,4 +192,15 @@ func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, c
 		}
 	}
 	return nil
+}
+
+// dropMetadata leaves the values of a ConfigMap or Secret. Its managed fields are slow to convert.
+func dropMetadata(live object.Object) object.Object {
+	if c, ok := live.(*corev1.ConfigMap); ok {
+		return &corev1.ConfigMap{Data: c.Data, BinaryData: c.BinaryData}
+	}
+	if s, ok := live.(*corev1.Secret); ok {
+		return &corev1.Secret{Data: s.Data}
+	}
+	return live
 }

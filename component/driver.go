@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/armature-go/armature/apply"
@@ -36,13 +38,34 @@ type DriverEnv struct {
 
 	Owner     Owner // must not be changed
 	Component string
-	DryRun    bool // in a plan, and while the owner is paused: change nothing, and return what would happen
+	Condition metav1.Condition // of the component, from the previous pass
+	DryRun    bool             // in a plan, and while the owner is paused: change nothing, and return what would happen
+}
+
+// ReadLive returns an object from the API server, not from a cache, or nil if there is none. The
+// object may be unstructured.
+func (e DriverEnv) ReadLive(ctx context.Context, key object.Key) (object.Object, error) {
+	if applier, ok := e.Applier.(*apply.Applier); ok {
+		return applier.ReadLive(ctx, key)
+	}
+	return e.Observer.Observe(ctx, key) // plans and simulations have no cache
+}
+
+// Action is one of several things that a driver has done. It becomes an event with a reason of its
+// own, or a line of a plan.
+type Action struct {
+	Op         object.Op // empty for an event that reports no change
+	Kind, Name string    // of what has changed; empty means those of the resource
+	Reason     string    // required, as in TeamCreated
+	Message    string
+	Warning    bool
 }
 
 // Outcome is what a driver has done, and how its thing is doing.
 type Outcome struct {
 	Op           object.Op     // becomes an event, or a line of a plan; empty means that nothing changed
 	Cause        string        // why, in a few words
+	Actions      []Action      // for more than Op and Cause can say
 	State        kind.State    // the zero value is Healthy
 	Notes        []apply.Note  // each stands in the condition's message, and becomes an event when it first appears
 	RequeueAfter time.Duration // run the next pass after this time; 0 leaves that to the watches
@@ -59,10 +82,11 @@ type Driven struct {
 	Timeout     time.Duration   // ends the context of a call; 0 means 30 seconds
 	Reads       []resource.Data // cells that Converge waits for
 	Writes      []resource.Data // cells that Converge sets
+	Objects     []object.Key    // objects of the owner that the driver applies itself, and that a pass must not prune
 
 	// Finalize keeps a deleted owner until Remove succeeds. The finalizer is stored before the
-	// first Converge; set operator.Kinds.Finalizes for the permission. The resource has to be
-	// declared for a deleted owner too, in a component without Err.
+	// first Converge; set operator.Kinds.External for the permission. The resource has to be
+	// declared for a deleted owner too. While its component has an Err, the deletion waits.
 	Finalize bool
 }
 
@@ -76,9 +100,8 @@ func (d *Driven) Declaration() resource.Declaration {
 	if d == nil {
 		return resource.Declaration{Mode: resource.ModeDrive}
 	}
-	identity := &unstructured.Unstructured{Object: map[string]any{"apiVersion": drivenAPIVersion, "kind": d.Kind, "metadata": map[string]any{"name": d.Name}}}
 	out := resource.Declaration{
-		Object: identity, Mode: resource.ModeDrive, Gate: d.Gate, Participation: resource.Required, Independent: d.Independent, Reads: d.Reads, Writes: d.Writes,
+		Object: newDrivenObject(d.Kind, d.Name), Mode: resource.ModeDrive, Gate: d.Gate, Participation: resource.Required, Independent: d.Independent, Reads: d.Reads, Writes: d.Writes,
 	}
 	if d.Auxiliary {
 		out.Participation = resource.Auxiliary
@@ -90,6 +113,10 @@ func (d *Driven) Declaration() resource.Declaration {
 		out.Problems = []string{"it has no driver"}
 	}
 	return out
+}
+
+func newDrivenObject(kindName, name string) object.Object {
+	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": drivenAPIVersion, "kind": kindName, "metadata": map[string]any{"name": name}}}
 }
 
 // convergeDriver calls Converge, and returns the state that it reports.
@@ -135,9 +162,16 @@ func (r *componentRun) callDriver(ctx context.Context, e entry, verb string, met
 	}()
 	outcome, err = method(ctx, r.newDriverEnv(ctx))
 	if r.pass.readOnly {
-		outcome.Op = object.OpNone
+		outcome.Op, outcome.Actions = object.OpNone, nil
 	}
 	r.recordResult(e.key, apply.Result{Op: outcome.Op, Live: e.Object, Notes: outcome.Notes, RequeueAfter: outcome.RequeueAfter}, outcome.Cause)
+	for _, a := range outcome.Actions {
+		key := e.key
+		key.GVK.Kind, key.Name = cmp.Or(a.Kind, key.GVK.Kind), r.pass.env.Secrets.Text(cmp.Or(a.Name, key.Name))
+		r.report.Changes = append(r.report.Changes, Change{
+			Object: newDrivenObject(key.GVK.Kind, key.Name), Key: key, Op: a.Op, Cause: a.Message, Reason: a.Reason, Warning: a.Warning, AppliedAfter: slices.Clone(r.appliedAfter),
+		})
+	}
 	return outcome, err
 }
 
@@ -151,5 +185,5 @@ func (r *componentRun) newDriverEnv(ctx context.Context) DriverEnv {
 		env.Go = func(task func(context.Context)) { task(ctx) }
 	}
 	_, planning := env.Applier.(*apply.Planner)
-	return DriverEnv{Env: env, Owner: r.pass.owner, Component: r.component.Name, DryRun: planning || r.pass.readOnly}
+	return DriverEnv{Env: env, Owner: r.pass.owner, Component: r.component.Name, Condition: r.previousCondition(), DryRun: planning || r.pass.readOnly}
 }

@@ -43,6 +43,7 @@ func asWaitError(err error) *condition.WaitError {
 	var texts []string
 	for _, wait := range findErrors[*condition.WaitError](err) {
 		texts = append(texts, wait.Message)
+		one.Throttled = one.Throttled || wait.Throttled
 	}
 	one.Message = strings.Join(slices.Compact(texts), "; ")
 	return one

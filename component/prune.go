@@ -28,6 +28,9 @@ func (p *pass) prune(ctx context.Context, components []Component, to *Result) er
 				return err
 			}
 			delete(unlisted, key)
+			for _, applied := range drivenObjects(r) {
+				delete(unlisted, applied)
+			}
 		}
 	}
 	var errs []error
@@ -45,4 +48,12 @@ func (p *pass) prune(ctx context.Context, components []Component, to *Result) er
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// drivenObjects returns the objects that the driver of a resource applies itself.
+func drivenObjects(r Resource) []object.Key {
+	if d, ok := r.(*Driven); ok {
+		return d.Objects
+	}
+	return nil
 }

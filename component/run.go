@@ -14,6 +14,7 @@ import (
 
 	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/kind"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
 )
@@ -178,13 +179,25 @@ func (p *pass) runComponent(ctx context.Context, c Component) (report Report) {
 	}()
 	if c.Err != nil {
 		r.assess(nil, c.Err)
-		return
+	} else {
+		r.reconcile(ctx)
 	}
-	r.reconcile(ctx)
 	if p.planner == nil {
 		r.reportStatusFields()
+		r.rewordReport()
 	}
 	return
+}
+
+func (r *componentRun) rewordReport() {
+	if r.component.Reword == nil {
+		return
+	}
+	reason, notes := r.component.Reword(r.report)
+	if row, _ := condition.Lookup(reason); row.Status == r.report.Condition.Status {
+		r.report.Condition.Reason = string(reason)
+	}
+	r.report.Notes = append(r.report.Notes, notes...)
 }
 
 // panicError returns the error of a component that has just panicked.
@@ -391,6 +404,7 @@ func (e entry) render() (object.Object, error) {
 // applyOptions returns how to apply the object.
 func (e entry) applyOptions(env Env) object.ApplyOptions {
 	options := object.ApplyOptions{Inputs: env.Inputs, Ownership: e.Ownership, Yield: e.Yield, Ignore: e.Ignore, ReplaceList: e.ReplaceList, Recreate: e.Recreate, GrowStorage: e.GrowStorage, DrainBeforeDelete: e.Drain != nil, Secrets: env.Secrets}
+	options.WaitForClaims = kind.ClaimTemplates(e.key.GVK.GroupKind()) != nil && e.Ownership != object.Shared && slices.Contains(env.Owns, claimKind)
 	for _, s := range e.GenerateOnce {
 		options.GenerateOnce = append(options.GenerateOnce, object.Generator{Path: s.Path, Generate: func() (any, error) { return env.generateValue(s) }})
 	}
@@ -471,7 +485,7 @@ func (r *componentRun) recordResult(key object.Key, res apply.Result, cause stri
 // recordWait asks for another pass when the wait does.
 func (r *componentRun) recordWait(wait *condition.WaitError) {
 	r.report.RequeueAfter = shorterDelay(r.report.RequeueAfter, wait.RequeueAfter)
-	if wait.Reason == condition.Throttled {
+	if wait.Throttled {
 		r.report.ThrottledFor = max(r.report.ThrottledFor, wait.RequeueAfter)
 	}
 	if r.report.Wait == nil {

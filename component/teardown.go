@@ -37,8 +37,16 @@ func (p *pass) teardownComponent(ctx context.Context, c Component) (changes []Ch
 		}
 		changes = r.report.Changes
 	}()
+	if c.Err != nil && slices.ContainsFunc(c.Resources, isFinalizingDriver) {
+		return nil, c.Err
+	}
 	r.entries = p.objectsToDrain(c)
 	return nil, r.deleteObjects(ctx, "its owner is being deleted", func(entry) bool { return true })
+}
+
+func isFinalizingDriver(r Resource) bool {
+	d, _ := r.(*Driven)
+	return d != nil && d.Finalize
 }
 
 // NeedsDrain reports whether the owner has an object that has to be drained before its deletion.

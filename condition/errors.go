@@ -13,6 +13,7 @@ type WaitError struct {
 	Reason       Reason        // a row of the table; empty means Blocked
 	Message      string        // what has to happen first, in the user's words
 	RequeueAfter time.Duration // look again after this time, even if no watch reports a change; 0 leaves that to the watches
+	Throttled    bool          // the API server answered 429; the delay grows while that lasts
 
 	// Deprecated: use RequeueAfter.
 	After time.Duration

@@ -40,7 +40,6 @@ const (
 const (
 	Blocked            Reason = "Blocked"
 	PrerequisiteNotMet Reason = "PrerequisiteNotMet"
-	Throttled          Reason = "Throttled"
 )
 
 // On the way.

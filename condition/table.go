@@ -64,7 +64,6 @@ var builtin = []Row{
 	{TaskFailing, 11, metav1.ConditionFalse, CategoryFailing, true, false, "A task ended without success."},
 	{Blocked, 10, metav1.ConditionFalse, CategoryPrecondition, true, false, "Something that has to be there first is not; the message names it."},
 	{PrerequisiteNotMet, 10, metav1.ConditionFalse, CategoryPrecondition, false, false, "It has not been started, because it comes after something that is not ready."},
-	{Throttled, 10, metav1.ConditionFalse, CategoryPrecondition, true, false, "The API server answers 429; the operator waits as long as it asks, and longer while that lasts."},
 	{Scaling, 9, metav1.ConditionFalse, CategoryConverging, true, true, "The number of ready pods is not the wanted one, with nothing changed by us."},
 	{TaskRunning, 8, metav1.ConditionFalse, CategoryRunning, true, false, "A task is at work."},
 	{Updating, 7, metav1.ConditionFalse, CategoryConverging, true, true, "A change is being rolled out."},

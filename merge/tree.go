@@ -94,7 +94,10 @@ func convertJSON(from, into any) error {
 
 // sortKeys gives walks an order, so that the same input always gets the same error.
 func sortKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
+	return appendSortedKeys(make([]string, 0, 16), m) // inlined, so that few keys stay on the stack
+}
+
+func appendSortedKeys[V any](keys []string, m map[string]V) []string {
 	for key := range m {
 		keys = append(keys, key)
 	}

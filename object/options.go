@@ -33,6 +33,7 @@ type ApplyOptions struct {
 
 	DrainBeforeDelete bool // the object carries a mark that it has to be drained before it is deleted
 	GrowStorage       bool // let claims grow as its claim templates do; see [resource.Managed.GrowStorage]
+	WaitForClaims     bool // add no pod whose former claim is still being deleted, as with GrowStorage
 
 	Secrets *redact.Values // values that notes about the object must not show; nil for none
 

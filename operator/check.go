@@ -113,7 +113,21 @@ func checkOwnerKind(ctx context.Context, mgr manager.Manager, gvk schema.GroupVe
 			Fix: "mark the field with +listType=map and +listMapKey=type, and generate the CustomResourceDefinition again",
 		}
 	}
-	return nil
+	return checkStatusSubresource(client, gvk)
+}
+
+// checkStatusSubresource refuses a kind without one: each write of a status would look as if the owner were gone.
+func checkStatusSubresource(client *discovery.DiscoveryClient, gvk schema.GroupVersionKind) error {
+	served, err := client.ServerResourcesForGroupVersion(gvk.GroupVersion().String())
+	if err != nil {
+		return fmt.Errorf("reading the subresources of %s: %w", gvk.Kind, err)
+	}
+	for _, r := range served.APIResources {
+		if r.Kind == gvk.Kind && strings.HasSuffix(r.Name, "/status") {
+			return nil
+		}
+	}
+	return &condition.InvalidError{Field: gvk.Kind, Problem: "it has no status subresource", Fix: "mark the type with +kubebuilder:subresource:status, and generate the CustomResourceDefinition again"}
 }
 
 // noKindMatch returns the kind that an error reports as not served, and whether it does.

@@ -2,6 +2,7 @@ package operator_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -239,4 +240,31 @@ func TestForgedMarksKeepNoOwner(t *testing.T) {
 	if err := f.Patch(t.Context(), forged, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); client.IgnoreNotFound(err) != nil {
 		t.Error(err)
 	}
+}
+
+func TestExternalOwnerWaitsForItsComponents(t *testing.T) {
+	f := setUp(t)
+	kinds := configMaps
+	kinds.External = true
+	f.run(kinds, func(x *thing, _ *armature.Facts) ([]component.Component, error) {
+		if x.DeletionTimestamp != nil && x.Labels["repaired"] == "" {
+			return nil, errors.New("broken")
+		}
+		return []component.Component{{Name: "store", Condition: "StoreReady", Resources: []component.Resource{armature.Manage(f.configMap(x.Name)).Tracked()}}}, nil
+	})
+	x := f.create("a", "one")
+	f.wait("a", "Ready True Healthy")
+	if err := f.Delete(t.Context(), x); err != nil {
+		t.Fatal(err)
+	}
+	f.wait("a", "Ready False Error cannot clean up outside the cluster: broken")
+	if err := f.Patch(t.Context(), x, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"repaired":"true"}}}`))); err != nil {
+		t.Fatal(err)
+	}
+	f.eventually("", func() string {
+		if err := f.Get(t.Context(), client.ObjectKeyFromObject(x), x); !apierrors.IsNotFound(err) {
+			return "it is still there"
+		}
+		return ""
+	})
 }

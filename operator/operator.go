@@ -94,7 +94,8 @@ func (c Controller) spec(scheme *runtime.Scheme) (*spec.Controller, error) {
 	}
 	reads, err := kindsOf(scheme, c.kinds.Reads)
 	return &spec.Controller{
-		GVK: gvk, NewOwner: c.owner, Build: c.build, Owns: owns, Optional: owns[len(c.kinds.Owns):], Reads: reads, Finalizes: c.kinds.Finalizes, DeletesPods: c.kinds.DeletesPods,
+		GVK: gvk, NewOwner: c.owner, Build: c.build, Owns: owns, Optional: owns[len(c.kinds.Owns):], Reads: reads,
+		Finalizes: c.kinds.Finalizes || c.kinds.External, External: c.kinds.External, DeletesPods: c.kinds.DeletesPods,
 		Callbacks: c.callbacks,
 	}, err
 }
@@ -142,6 +143,11 @@ type Kinds struct {
 	// rbac prints then. It is implied if the owner is namespaced and a kind of Owns or Optional
 	// is cluster-scoped.
 	Finalizes bool
+
+	// External says that drivers have to remove something outside the cluster. It implies
+	// Finalizes, and a deleted owner also waits while its components cannot be built, unless its
+	// namespace is being deleted.
+	External bool
 
 	// DeletesPods says that a resource has [resource.Managed.ReplaceStuckPods]. This takes the
 	// permissions to list, watch and delete pods, which rbac prints then.

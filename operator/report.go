@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -63,8 +64,18 @@ func (p *pass) report(ctx context.Context, res component.Result) {
 func (p *pass) reportChanges(ctx context.Context, name string, changes []component.Change) {
 	for _, c := range changes {
 		a := eventsOf[c.Op]
+		eventType, message := corev1.EventTypeNormal, a.verb+" "+c.Key.Short()+causeSuffix(c.Cause)
+		if c.Reason != "" {
+			a.reason, a.action, message = c.Reason, cmp.Or(a.action, "Apply"), c.Key.Short()+causeSuffix(c.Cause)
+		}
+		if c.Warning {
+			eventType = corev1.EventTypeWarning
+		}
+		p.recordEvent(c.Object, eventType, a.reason, a.action, message)
+		if c.Op == "" {
+			continue
+		}
 		ctrl.LoggerFrom(ctx).Info("changed", "object", c.Key.String(), "action", a.verb, "cause", c.Cause)
-		p.recordEvent(c.Object, corev1.EventTypeNormal, a.reason, a.action, a.verb+" "+c.Key.Short()+causeSuffix(c.Cause))
 		p.metrics.CountChange(name, c)
 	}
 }

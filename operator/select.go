@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -59,7 +60,7 @@ func (s Selection) parse(scheme *runtime.Scheme) (gvk schema.GroupVersionKind, p
 }
 
 // configureCacheSelectors restricts the cache, which all controllers share. With
-// [Settings].OwnOnly the cache holds only objects of components, and their owners.
+// [Settings].OwnOnly the cache holds only objects of components, their owners, and claims.
 func configureCacheSelectors(o *cache.Options, op *spec.Operator, controllers []Controller, settings Settings) error {
 	all, err := readSelections(op, controllers)
 	if err != nil {
@@ -76,6 +77,9 @@ func configureCacheSelectors(o *cache.Options, op *spec.Operator, controllers []
 		}
 		for _, c := range op.Controllers {
 			o.ByObject[c.NewOwner()] = cache.ByObject{Label: labels.Everything()}
+		}
+		if claims := corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"); all[claims].by == nil { // StatefulSets make them without our label
+			all[claims] = selectors{labels: labels.Everything()}
 		}
 	}
 	for gvk, c := range all {

@@ -138,6 +138,9 @@ func (s *starter) checkAndStart(ctx context.Context) (recheckAfter time.Duration
 	if s.findWatchableKinds(found) {
 		recheckAfter = minRecheckInterval
 	}
+	if len(s.spec.Owns) == 0 {
+		s.blockNamespacesWithoutRole(found)
+	}
 	err = s.startWatches(ctx, found)
 	if syncErr, ok := errors.AsType[*cacheSyncError](err); ok {
 		problems = append(problems, syncErr.Error())
@@ -195,6 +198,16 @@ func (s *starter) findWatchableKinds(found *access) (filling bool) {
 		}
 	}
 	return filling
+}
+
+// blockNamespacesWithoutRole is for a controller that has no managed kind by which to notice the
+// loss of a role. Its finalizers would otherwise keep a namespace that is being deleted.
+func (s *starter) blockNamespacesWithoutRole(found *access) {
+	for _, n := range s.missing {
+		if n.Resource == s.mapping.Resource.Resource+"/status" || s.forbiddenNamespaces[n.Namespace] == n {
+			found.blocked.add(n.Namespace, n.String())
+		}
+	}
 }
 
 // missingWatchPermissions returns the namespaces in which the controller may not watch a
@@ -289,14 +302,15 @@ func (s *starter) mappingOf(gvk schema.GroupVersionKind) *meta.RESTMapping {
 }
 
 // findForbiddenNamespaces finds the namespaces in which the operator has no role: nothing is
-// allowed there but what a ClusterRole allows with its own kind. They were deleted, or do not
+// allowed there but what a ClusterRole allows with its own kinds. They were deleted, or do not
 // exist yet, and the starter checks only one permission in each from then on. If that is so in
 // all namespaces, somebody forgot the role.
 func (s *starter) findForbiddenNamespaces(all []permission.Permission) {
 	forbidden := map[string]permission.Permission{}
 	for _, ns := range s.scope.Namespaces {
 		noneAllowed := !slices.ContainsFunc(all, func(n permission.Permission) bool {
-			return n.Namespace == ns && n.Resource != s.mapping.Resource.Resource && !slices.Contains(s.missing, n)
+			isOwnKind := n.Resource == s.mapping.Resource.Resource || n.Optional && n.Group == s.mapping.Resource.Group
+			return n.Namespace == ns && !isOwnKind && !slices.Contains(s.missing, n)
 		})
 		index := slices.IndexFunc(s.missing, func(n permission.Permission) bool {
 			return n.Namespace == ns && n.Resource == s.mapping.Resource.Resource+"/status"

@@ -81,11 +81,16 @@ func (p *pass) deleteObjects(ctx context.Context) ([]component.Change, error) {
 	if _, notSynced := errors.AsType[*notSyncedError](p.buildErr); notSynced {
 		return nil, &componentError{p.buildErr}
 	}
+	if p.buildErr != nil && p.spec.External && !p.isNamespaceTerminating(ctx) {
+		return nil, &componentError{fmt.Errorf("cannot clean up outside the cluster: %w; to delete without that, remove the operator's finalizer", p.buildErr)}
+	}
 	env := p.env
 	env.Observer = p.reads
-	if changes, err := component.Teardown(ctx, env, p.owner, p.components); err != nil {
+	changes, err := component.Teardown(ctx, env, p.owner, p.components)
+	if err != nil {
 		return changes, &componentError{err}
 	}
+	p.reportChanges(ctx, "", changes)
 	tracked, err := p.applier.Tracked(ctx, p.owner, p.access.owns)
 	if err != nil {
 		return nil, err
@@ -153,11 +158,25 @@ func (p *pass) deleteTracked(ctx context.Context, tracked, awaited []object.Obje
 // the operator has lost its permissions there. Kubernetes deletes the objects in the namespace,
 // which must not wait for the operator.
 func (p *pass) deleteOutsideNamespace(ctx context.Context) ([]component.Change, error) {
+	p.tryRemoveDriven(ctx)
 	tracked, err := p.applier.TrackedOutside(ctx, p.owner, p.access.owns)
 	if err != nil {
 		return nil, err
 	}
 	return p.deleteTracked(ctx, tracked, tracked)
+}
+
+// tryRemoveDriven gives the drivers that finalize one attempt, and logs if that fails.
+func (p *pass) tryRemoveDriven(ctx context.Context) {
+	components, err := p.builder.Components(ctx, p.owner, p.reads, &p.state.secrets)
+	if err == nil {
+		env := p.env
+		env.Observer, env.Owns = p.reads, nil
+		_, err = component.Teardown(ctx, env, p.owner, components)
+	}
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Info("an owner is deleted with its namespace, and may leave something behind outside the cluster", "cause", err.Error())
+	}
 }
 
 // isNamespaceTerminating reports whether the owner's namespace is being deleted; false if the

@@ -2,8 +2,10 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -106,6 +108,9 @@ func (w *factWatches) source() source.Source {
 // get returns the object, or nil if it does not exist, and watches it for the owner from now
 // on.
 func (w *factWatches) get(ctx context.Context, owner types.NamespacedName, key object.Key) (object.Object, error) {
+	if watched := w.changes.namespaces; len(watched) > 0 && owner.Namespace != "" && key.Namespace != "" && !slices.Contains(watched, key.Namespace) {
+		return nil, build.DeniedError(key, errors.New("the operator does not watch that namespace"))
+	}
 	found, err := w.list(ctx, owner, watchTarget{Key: key})
 	if err != nil || len(found) == 0 {
 		return nil, err

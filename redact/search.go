@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 	"unicode/utf8"
 )
@@ -12,6 +13,7 @@ import (
 type search struct {
 	first  [256]bool           // the bytes that one of them begins with
 	starts map[string][]needle // by their first four bytes
+	minLen int                 // of the shortest one
 }
 
 // needle is one text to search for.
@@ -25,7 +27,7 @@ type span struct{ from, to int }
 
 // newSearch prepares the search for values.
 func newSearch(values iter.Seq[value]) *search {
-	s := &search{starts: map[string][]needle{}}
+	s := &search{starts: map[string][]needle{}, minLen: math.MaxInt}
 	for v := range values {
 		text := bytes.TrimSpace(v.text)
 		s.add(needle{text, v.visibility == asWord})
@@ -47,7 +49,7 @@ func newSearch(values iter.Seq[value]) *search {
 }
 
 func (s *search) add(n needle) {
-	s.first[n.text[0]] = true
+	s.first[n.text[0]], s.minLen = true, min(s.minLen, len(n.text))
 	start := string(n.text[:shortest])
 	s.starts[start] = append(s.starts[start], n)
 }
@@ -71,6 +73,9 @@ func (s *search) spans(text string) []span {
 // find calls mark for each value in a text, and in the decoded forms of its parts, down to a
 // depth.
 func (s *search) find(text []byte, depth int, mark func(from, to int)) {
+	if len(text) < s.minLen { // no decoding makes a text longer
+		return
+	}
 	for i, b := range text {
 		if s.first[b] {
 			if n := s.matchAt(text, i); n > 0 {

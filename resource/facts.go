@@ -29,6 +29,8 @@ type Facts struct {
 	allKnown   bool
 	serves     func(schema.GroupVersionKind) (bool, error)  // nil means that all kinds are served
 	owned      func() (map[object.Key]object.Object, error) // nil means that the owner has no objects
+	shared     map[object.Key]bool                          // see SharedFact; false hides an object that does not consent
+	denied     map[object.Key]error
 	err        error
 }
 
@@ -61,10 +63,22 @@ func Fact[T object.Object](facts *Facts, name types.NamespacedName) (T, bool) {
 	return got, true
 }
 
+// Get is [Fact] for a kind without a Go type, whose objects are unstructured.
+func (f *Facts) Get(key object.Key) (object.Object, bool) {
+	obj, ok := f.lookup(key)
+	if ok {
+		obj, ok = obj.DeepCopyObject().(object.Object)
+	}
+	return obj, ok
+}
+
 // lookup notes a question, and returns the known object.
 func (f *Facts) lookup(key object.Key) (object.Object, bool) {
 	if !slices.Contains(f.asked, key) {
 		f.asked = append(f.asked, key)
+	}
+	if visible, shared := f.shared[key]; shared && !visible {
+		return nil, false
 	}
 	obj := f.known[key]
 	return obj, !object.IsNil(obj)

@@ -56,7 +56,7 @@ func (m *Managed[T]) RestartOnConfigChange() *Managed[T] {
 
 // RestartOnChangeOf is [Managed.RestartOnConfigChange] for the values that the function selects,
 // by the kind and name of their object and by their key. Leave out those that the pods reload.
-func (m *Managed[T]) RestartOnChangeOf(selects func(kind, name, key string) bool) *Managed[T] {
+func (m *Managed[T]) RestartOnChangeOf(selects func(objectKind, name, key string) bool) *Managed[T] {
 	m.restartsFor = selects
 	return m.RestartOnConfigChange()
 }

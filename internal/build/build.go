@@ -3,6 +3,7 @@ package build
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -96,6 +97,7 @@ func (b *Builder) Components(ctx context.Context, owner component.Owner, reader 
 // newFacts returns the facts for one call of the author's function.
 func (b *Builder) newFacts(ctx context.Context, owner component.Owner, reader Reader, known knownFacts) *resource.Facts {
 	facts := resource.NewFacts(b.Scheme, known.objects)
+	facts.AnswerDenied(known.denied)
 	for q, objects := range known.lists {
 		facts.Answer(q, objects)
 	}
@@ -125,13 +127,14 @@ func (b *Builder) listOwned(ctx context.Context, owner component.Owner, lister O
 }
 
 func newKnownFacts() knownFacts {
-	return knownFacts{map[object.Key]object.Object{}, map[object.Query][]object.Object{}}
+	return knownFacts{map[object.Key]object.Object{}, map[object.Query][]object.Object{}, map[object.Key]error{}}
 }
 
 // knownFacts are the facts that components have asked for.
 type knownFacts struct {
 	objects map[object.Key]object.Object // nil for those that do not exist
 	lists   map[object.Query][]object.Object
+	denied  map[object.Key]error // shared objects that the operator may not read
 }
 
 func (k knownFacts) addSecrets(secrets *redact.Values) {
@@ -148,10 +151,17 @@ func (k knownFacts) addSecrets(secrets *redact.Values) {
 // read reads the facts that are not known yet.
 func (b *Builder) read(ctx context.Context, owner component.Owner, reader Reader, facts *resource.Facts, known knownFacts) (err error) {
 	for _, key := range facts.Unknown() {
-		if err := b.checkKey(owner, key); err != nil {
+		checked := key
+		if facts.IsShared(key) {
+			checked.Namespace = "" // only its kind has to be declared
+		}
+		if err := b.checkKey(owner, checked); err != nil {
 			return err
 		}
-		if known.objects[key], err = reader.Observe(ctx, key); err != nil {
+		known.objects[key], err = reader.Observe(ctx, key)
+		if _, denied := errors.AsType[*apply.DeniedError](err); denied && facts.IsShared(key) {
+			known.denied[key] = err
+		} else if err != nil {
 			return err
 		}
 	}

@@ -10,8 +10,11 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/object"
@@ -54,6 +57,9 @@ func (b *Builder) Status(ctx context.Context, owner component.Owner, reader Read
 	for range maxRounds {
 		facts := b.newFacts(ctx, owner, reader, known)
 		facts.AnswerError(readErr)
+		if err := apply.CheckDecoded("", owner); err != nil { // without its spec, all its objects would look unwanted
+			facts.AnswerOwned(func() (map[object.Key]object.Object, error) { return nil, err })
+		}
 		own, err := b.callStatus(owner, res, facts, now)
 		if err != nil {
 			return Status{}, secrets.Error(err)
@@ -96,7 +102,7 @@ func storeStatus(owner component.Owner, res component.Result, own component.Owne
 			return Status{}, fmt.Errorf("the status function returns field %q, which the runtime or a component writes; give it another name", name)
 		}
 	}
-	for _, c := range own.Conditions {
+	for i, c := range own.Conditions {
 		if slices.Contains(types, c.Type) {
 			return Status{}, fmt.Errorf("the status function returns condition %s, which exists already; give it another type", c.Type)
 		}
@@ -104,6 +110,9 @@ func storeStatus(owner component.Owner, res component.Result, own component.Owne
 		c.Message, c.ObservedGeneration, c.LastTransitionTime = secrets.Text(c.Message), owner.GetGeneration(), metav1.Time{}
 		condition.Set(owner.Conditions(), c, metav1.NewTime(now))
 		stored, _ := condition.Find(*owner.Conditions(), c.Type)
+		if errs := validation.ValidateCondition(stored, field.NewPath("conditions").Index(i)); len(errs) > 0 { // the server would refuse the whole status
+			return Status{}, fmt.Errorf("the status function returns an invalid condition: %w", errs.ToAggregate())
+		}
 		out.Conditions = append(out.Conditions, stored)
 	}
 	return out, nil

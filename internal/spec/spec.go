@@ -41,6 +41,7 @@ type Controller struct {
 	Owns        []schema.GroupVersionKind // kinds that components may manage
 	Optional    []schema.GroupVersionKind // those of Owns that the cluster need not serve
 	Reads       []schema.GroupVersionKind // kinds that components may only read
+	External    bool                      // a deleted owner waits while its components cannot be built
 	Finalizes   bool                      // owners may need a finalizer for objects in their own namespace
 	DeletesPods bool                      // components may replace stuck pods
 }

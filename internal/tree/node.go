@@ -121,7 +121,11 @@ type nodeBuilder struct {
 // an earlier generation.
 func (b nodeBuilder) withCondition(n Node, conditions []metav1.Condition, typ string) Node {
 	c, ok := condition.Find(conditions, typ)
+	_, current := condition.Current(conditions, typ, b.owner.GetGeneration())
 	switch {
+	case n.Reason == reasonDeleting && current && c.Status == metav1.ConditionFalse && c.Message != "": // a deletion raises the generation
+		n.Message = c.Message
+		return n
 	case n.Reason == reasonDeleting, !ok && n.Status != "":
 		return n
 	case !ok:
@@ -129,7 +133,7 @@ func (b nodeBuilder) withCondition(n Node, conditions []metav1.Condition, typ st
 		return n
 	}
 	n.Status, n.Reason, n.Message = c.Status, c.Reason, c.Message
-	if _, current := condition.Current(conditions, typ, b.owner.GetGeneration()); !current {
+	if !current {
 		n.Message = "before the last change: " + c.Message
 	}
 	return n

@@ -1,6 +1,6 @@
 image:
   repository: '%IMAGE%'
-  tag: "" # empty means the chart's appVersion
+  tag: "" # empty means the chart's appVersion; TAG@sha256:DIGEST pins the image
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
