@@ -19,7 +19,7 @@ type layer struct {
 
 // data, client and runtime are what the rows allow of the outside world.
 var (
-	data    = []string{"k8s.io/api", "k8s.io/apimachinery"}
+	data    = []string{"k8s.io/api", "k8s.io/apimachinery", "k8s.io/utils/ptr"}
 	client  = append([]string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime/pkg/client"}, data...)
 	runtime = append([]string{"sigs.k8s.io/controller-runtime"}, client...)
 )
@@ -47,7 +47,8 @@ var layers = []layer{
 	{[]string{"internal/permission"}, client},                   // of an operator that runs, and of the roles that are printed
 	{[]string{"internal/inspect", "internal/manifest"}, client}, // questions and manifests do not know the reconciler
 	{[]string{"operator/cli", "operator/tree"}, client},         // deprecated forwarders
-	{[]string{"operator", "cluster/..."}, runtime},
+	{[]string{"operator"}, runtime},
+	{[]string{"cluster/..."}, runtime},
 	{[]string{"armaturetest/..."}, runtime},
 	{[]string{"kinds/..."}, append([]string{"github.com/cloudnative-pg"}, data...)},
 	{[]string{"operators/..."}, runtime},
@@ -56,24 +57,28 @@ var layers = []layer{
 
 // special lists the libraries that one package may use beyond those of its row.
 var special = map[string][]string{
-	"apply":             {"github.com/go-logr/logr"},
-	"component":         {"go.opentelemetry.io/otel"},
-	"feature":           {"github.com/Masterminds/semver/v3"},
-	"edit":              {"go.yaml.in/yaml/v3"},
-	"merge":             {"sigs.k8s.io/json"},
-	"schema":            {"go.yaml.in/yaml/v3"},
-	"schema/crd":        {"k8s.io/apiextensions-apiserver", "k8s.io/apiserver/pkg", "k8s.io/kube-openapi/pkg/validation", "sigs.k8s.io/json"},
-	"armaturetest":      {"github.com/Masterminds/semver/v3", "github.com/prometheus/client_golang", "k8s.io/apiextensions-apiserver", "sigs.k8s.io/yaml"},
-	"internal/cli":      {"github.com/spf13/cobra"},
-	"internal/crds":     {"sigs.k8s.io/yaml"},
-	"internal/inspect":  {"github.com/spf13/cobra", "sigs.k8s.io/yaml"},
-	"internal/manifest": {"github.com/spf13/cobra", "sigs.k8s.io/yaml"},
-	"internal/metrics":  {"github.com/prometheus/client_golang"},
-	"internal/tree":     {"golang.org/x/term"},
-	"operator/cli":      {"github.com/spf13/cobra"},
-	"operator":          {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
+	"apply":                          {"github.com/go-logr/logr"},
+	"cluster":                        {"sigs.k8s.io/json"},
+	"operators/internal/producttest": {"sigs.k8s.io/yaml"},
+	"component":                      {"go.opentelemetry.io/otel"},
+	"feature":                        {"github.com/Masterminds/semver/v3"},
+	"edit":                           {"go.yaml.in/yaml/v3"},
+	"merge":                          {"sigs.k8s.io/json"},
+	"schema":                         {"go.yaml.in/yaml/v3"},
+	"schema/crd":                     {"k8s.io/apiextensions-apiserver", "k8s.io/apiserver/pkg", "k8s.io/kube-openapi/pkg/validation", "sigs.k8s.io/json"},
+	"armaturetest":                   {"github.com/Masterminds/semver/v3", "github.com/prometheus/client_golang", "k8s.io/apiextensions-apiserver", "sigs.k8s.io/yaml"},
+	"internal/cli":                   {"github.com/spf13/cobra"},
+	"internal/crds":                  {"sigs.k8s.io/yaml"},
+	"internal/inspect":               {"github.com/spf13/cobra", "sigs.k8s.io/yaml"},
+	"internal/manifest":              {"github.com/spf13/cobra", "sigs.k8s.io/yaml"},
+	"internal/metrics":               {"github.com/prometheus/client_golang"},
+	"internal/tree":                  {"golang.org/x/term"},
+	"operator/cli":                   {"github.com/spf13/cobra"},
+	"operator":                       {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
 
-	"cluster/configfile": {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
+	"cluster/configfile":      {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
+	"operators/terdut":        {"github.com/prometheus/client_golang"},
+	"operators/terdut/server": {"github.com/lib/pq"},
 }
 
 // apart lists what must not meet although one lies below the other.
@@ -202,7 +207,7 @@ func TestImportsPointDownCanFail(t *testing.T) {
 		{"up", "object", mod + "/apply", "object imports example.org/m/apply, which is above it; take a value or an interface instead"},
 		{"up into a family", "kind", mod + "/cluster/logging", "kind imports example.org/m/cluster/logging, which is above it; take a value or an interface instead"},
 		{"sideways", "condition", mod + "/merge", "condition imports example.org/m/merge, which is beside it; move what both need down, or one of them up"},
-		{"sideways into a family", "operator", mod + "/cluster", "operator imports example.org/m/cluster, which is beside it; move what both need down, or one of them up"},
+		{"sideways into a family", "resource", mod + "/compose/emit", "resource imports example.org/m/compose/emit, which is beside it; move what both need down, or one of them up"},
 		{"what must stay apart", "component", mod + "/compose/policy", "component imports example.org/m/compose/policy, which it must not know"},
 		{"a client in a pure package", "resource", "sigs.k8s.io/controller-runtime/pkg/client", "resource imports sigs.k8s.io/controller-runtime/pkg/client, and its layer never talks to a cluster"},
 		{"a manager below the runtime", "component", "sigs.k8s.io/controller-runtime/pkg/manager", "component imports sigs.k8s.io/controller-runtime/pkg/manager, and its layer never talks to a cluster"},

@@ -26,6 +26,7 @@
 //	apply          make this object so: the only writer
 //	component      is this part up? one pass over the resources of an owner
 //	operator       components as a running program
+//	cluster        a product of roles and role groups, as components
 //	armaturetest   golden files, a real API server for tests, counted requests
 //
 // The same module has api (types to embed), kinds (components of other operators'

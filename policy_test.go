@@ -45,6 +45,7 @@ var policies = []policy{
 var exceptions = map[string]map[string]string{
 	"size": {
 		"compose":   "documents, components, traits and entries each have a handler, a rule, and what these are given and make: the types that extensions are written with",
+		"component": "five of its names are the interface of drivers, which a pass calls and so cannot live above it",
 		"condition": "the table of states is the package, and each of its reasons is a name that operators use",
 		"resource":  "ten of its names are the values of Mode, Participation and Absence, which a Declaration shows",
 		"schema":    "half of its names are the table of codes, which people silence and count",
