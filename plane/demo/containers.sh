@@ -10,19 +10,7 @@ plane() { "${ARMATURE_PLANE:-bin/plane}" "$@"; }
 kubectl() { plane kubectl "$@"; }
 trap 'plane down 2>/dev/null; rm -rf "$scratch"' EXIT
 
-step() { printf '\n%s\n' "$1"; }
-
-# show TEXT COMMAND repeats the command until it prints the text, and shows both.
-show() {
-  local want=$1 end=$((SECONDS + 120)) out
-  shift
-  echo "  \$ $*"
-  until out=$("$@" 2>&1) && [[ $out == *"$want"* ]]; do
-    ((SECONDS < end)) || { printf 'it does not print "%s", but:\n%s\n' "$want" "$out" >&2 && exit 1; }
-    sleep 0.3
-  done
-  sed 's/^/  /' <<<"$out"
-}
+. plane/demo/show.sh
 
 step '1. Build two programs. Their directory is the image'
 umask 022

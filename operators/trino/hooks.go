@@ -1,0 +1,95 @@
+package trino
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/armature-go/armature/cluster"
+)
+
+// hooks talk to the nodes of one cluster.
+type hooks struct {
+	cluster   *trinoCluster
+	authority []byte // ca.crt; nil means the system's
+}
+
+func (h *hooks) declare() []cluster.Hook[config] {
+	const failures = 12 // a minute: workers need some time to find a new coordinator
+	return []cluster.Hook[config]{
+		{Name: "workers", Stage: cluster.HealthCheck, Role: coordinators, Run: h.checkWorkers, Interval: 30 * time.Second, FailureThreshold: failures, StatusField: "registeredWorkers"},
+		{Name: "catalogs", Stage: cluster.HealthCheck, Role: coordinators, Run: h.checkCatalogs, FailureThreshold: failures, StatusField: "catalogsReady"},
+		{Name: "shutdown", Stage: cluster.Decommission, Role: workers, Run: h.shutDownWorkers},
+	}
+}
+
+func (h *hooks) newClient(address string) *Client {
+	return NewClient(address, h.cluster.Groups[coordinators][0].Host(), h.authority)
+}
+
+// checkWorkers asks the coordinator how many workers have joined it.
+func (h *hooks) checkWorkers(ctx context.Context, scope *cluster.Scope[config]) error {
+	active, err := h.newClient(coordinatorURL(h.cluster)).Query(ctx, "select node_id from system.runtime.nodes where state = 'active' and not coordinator")
+	if err != nil && !errors.Is(err, errNoWorkers) {
+		return ignoreLogin(err)
+	}
+	wanted := 0
+	for _, g := range h.cluster.Groups[workers] {
+		if !g.Stopped {
+			wanted += int(g.Replicas)
+		}
+	}
+	if scope.Status = len(active); len(active) < wanted {
+		return fmt.Errorf("%d of %d workers have joined the coordinator", len(active), wanted)
+	}
+	return nil
+}
+
+// checkCatalogs asks the coordinator which catalogs it has loaded.
+func (h *hooks) checkCatalogs(ctx context.Context, scope *cluster.Scope[config]) error {
+	loaded, err := h.newClient(coordinatorURL(h.cluster)).Query(ctx, "select catalog_name from system.metadata.catalogs where catalog_name <> 'system'")
+	if errors.Is(err, errNoWorkers) { // the other check knows whether that is wanted
+		return nil
+	}
+	if err != nil {
+		return ignoreLogin(err)
+	}
+	slices.Sort(loaded)
+	scope.Status = loaded
+	for _, catalog := range h.cluster.Owner.Spec.Catalogs {
+		if !slices.Contains(loaded, catalog.Name) {
+			return errors.New("the coordinator has not loaded catalog " + catalog.Name)
+		}
+	}
+	return nil
+}
+
+// shutDownWorkers tells the workers of a removed role group to take no new tasks. It passes over
+// those that it cannot connect to: each pod repeats the request before it ends.
+func (h *hooks) shutDownWorkers(ctx context.Context, scope *cluster.Scope[config]) error {
+	hosts := scope.Groups[0].PodHosts()
+	errs := make([]error, len(hosts))
+	var requests sync.WaitGroup
+	for i, host := range hosts {
+		requests.Go(func() {
+			err := h.newClient(endpointOf(h.cluster, workers).url(host)).ShutDown(ctx)
+			if _, unreachable := errors.AsType[*url.Error](err); !unreachable {
+				errs[i] = ignoreLogin(err)
+			}
+		})
+	}
+	requests.Wait()
+	return errors.Join(errs...)
+}
+
+// ignoreLogin counts a node as healthy that answers, but only to users who log in.
+func ignoreLogin(err error) error {
+	if errors.Is(err, errNeedsLogin) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,1053 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+  name: zookeeperclusters.zookeeper.kubedoop.dev
+spec:
+  group: zookeeper.kubedoop.dev
+  names:
+    kind: ZookeeperCluster
+    listKind: ZookeeperClusterList
+    plural: zookeeperclusters
+    singular: zookeepercluster
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Degraded")].status
+      name: Degraded
+      type: string
+    - jsonPath: .status.pods
+      name: Pods
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: ZookeeperCluster is an ensemble of ZooKeeper servers.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: ZookeeperClusterSpec says what an ensemble should be.
+            properties:
+              behaviorVersion:
+                description: |-
+                  Opts in to changes of a newer operator that restart pods. By default a cluster keeps the
+                  version that it has; the condition UpgradeAvailable names a newer one.
+                format: int32
+                minimum: 1
+                type: integer
+              clusterOperation:
+                description: Pauses or stops the cluster.
+                properties:
+                  reconciliationPaused:
+                    default: false
+                    description: The operator reports health and changes nothing.
+                    type: boolean
+                  stopped:
+                    default: false
+                    description: No pods run. Data and configuration stay.
+                    type: boolean
+                type: object
+              image:
+                description: Image of the product. Fields that are left out follow
+                  the operator's defaults.
+                properties:
+                  custom:
+                    description: The whole reference, used as it is. Set productVersion
+                      to say what is in it.
+                    type: string
+                  digest:
+                    description: Pins the image, as in sha256:….
+                    type: string
+                  kubedoopVersion:
+                    description: Version of the platform that built the image.
+                    type: string
+                  productVersion:
+                    description: Version of the product.
+                    type: string
+                  pullPolicy:
+                    default: IfNotPresent
+                    enum:
+                    - Always
+                    - Never
+                    - IfNotPresent
+                    type: string
+                  pullSecretName:
+                    description: Name of a Secret with credentials for the registry.
+                    type: string
+                  repo:
+                    description: Registry and path, without the name of the product.
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: 'custom is the whole reference: leave out repo, kubedoopVersion
+                    and digest'
+                  rule: '!has(self.custom) || !(has(self.repo) || has(self.kubedoopVersion)
+                    || has(self.digest))'
+              objectOverrides:
+                description: |-
+                  Strategic merge patches for generated objects, each with kind and metadata.name. They are
+                  applied last.
+                items:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                maxItems: 256
+                type: array
+                x-kubernetes-list-type: atomic
+              servers:
+                description: The members. They are one role group, so that only one
+                  of them restarts at a time.
+                properties:
+                  cliOverrides:
+                    description: |-
+                      Arguments of the main container. A list replaces the inherited one; the item $inherit stands
+                      for that list, and $delete for no argument.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  config:
+                    description: Defaults for the role groups.
+                    properties:
+                      affinity:
+                        description: Affinity of the pods. It replaces the inherited
+                          one as a whole; {} removes that.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      gracefulShutdownTimeout:
+                        description: How long a pod may take to end; 30s unless the
+                          product says otherwise.
+                        pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
+                        type: string
+                      growStorage:
+                        description: Whether existing claims grow with the capacity.
+                          By default the operator only reports the difference.
+                        type: boolean
+                      listenerClass:
+                        description: |-
+                          Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
+                          external-stable (LoadBalancer).
+                        type: string
+                      logging:
+                        description: Logging has the log levels of containers. Operators
+                          do not apply it yet, and warn if it is set.
+                        properties:
+                          containers:
+                            additionalProperties:
+                              description: ContainerLogging has the log levels of
+                                one container.
+                              properties:
+                                console:
+                                  description: LogLevel is a threshold.
+                                  properties:
+                                    level:
+                                      enum:
+                                      - FATAL
+                                      - ERROR
+                                      - WARN
+                                      - INFO
+                                      - DEBUG
+                                      - TRACE
+                                      type: string
+                                  type: object
+                                file:
+                                  description: LogLevel is a threshold.
+                                  properties:
+                                    level:
+                                      enum:
+                                      - FATAL
+                                      - ERROR
+                                      - WARN
+                                      - INFO
+                                      - DEBUG
+                                      - TRACE
+                                      type: string
+                                  type: object
+                                loggers:
+                                  additionalProperties:
+                                    description: LogLevel is a threshold.
+                                    properties:
+                                      level:
+                                        enum:
+                                        - FATAL
+                                        - ERROR
+                                        - WARN
+                                        - INFO
+                                        - DEBUG
+                                        - TRACE
+                                        type: string
+                                    type: object
+                                  description: Levels by logger; ROOT is the root
+                                    logger.
+                                  type: object
+                              type: object
+                            type: object
+                          enableVectorAgent:
+                            type: boolean
+                        type: object
+                      minReadySeconds:
+                        format: int32
+                        minimum: 0
+                        type: integer
+                      persistentVolumeClaimRetentionPolicy:
+                        description: Whether claims are deleted with their pods. By
+                          default they stay.
+                        properties:
+                          whenDeleted:
+                            description: When the role group or the cluster is deleted.
+                            enum:
+                            - Retain
+                            - Delete
+                            type: string
+                          whenScaled:
+                            description: When the role group is scaled down.
+                            enum:
+                            - Retain
+                            - Delete
+                            type: string
+                        type: object
+                      priorityClassName:
+                        type: string
+                      reset:
+                        description: Inherited settings to drop, as paths such as
+                          resources.cpu.max.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      resources:
+                        description: Resources are those of the main container, and
+                          the data volumes.
+                        properties:
+                          cpu:
+                            description: Range is a request and a limit.
+                            properties:
+                              max:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                              min:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          ephemeralStorage:
+                            description: Range is a request and a limit.
+                            properties:
+                              max:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                              min:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          extended:
+                            additionalProperties:
+                              anyOf:
+                              - type: integer
+                              - type: string
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                              x-kubernetes-int-or-string: true
+                            description: Extended resources by name.
+                            type: object
+                          memory:
+                            description: Memory is a limit and a request.
+                            properties:
+                              limit:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                              request:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                description: By default the limit.
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                            type: object
+                          storage:
+                            description: Applies to every data volume.
+                            properties:
+                              capacity:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                description: 10Gi unless the product says otherwise.
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                x-kubernetes-int-or-string: true
+                              storageClass:
+                                description: By default that of the cluster. An empty
+                                  string means no class.
+                                type: string
+                            type: object
+                          volumes:
+                            additionalProperties:
+                              description: Storage describes the claim of a data volume.
+                              properties:
+                                capacity:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  description: 10Gi unless the product says otherwise.
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                storageClass:
+                                  description: By default that of the cluster. An
+                                    empty string means no class.
+                                  type: string
+                              type: object
+                            description: Differences from storage, by the name of
+                              the data volume.
+                            type: object
+                        type: object
+                      restartOnConfigChange:
+                        description: Whether pods restart when their configuration
+                          changes. By default they do.
+                        type: boolean
+                      revisionHistoryLimit:
+                        format: int32
+                        minimum: 0
+                        type: integer
+                      serviceAnnotations:
+                        description: ServiceAnnotations are the annotations of the
+                          Services of a role group.
+                        properties:
+                          client:
+                            additionalProperties:
+                              type: string
+                            type: object
+                          headless:
+                            additionalProperties:
+                              type: string
+                            type: object
+                          metrics:
+                            additionalProperties:
+                              type: string
+                            type: object
+                        type: object
+                      updateStrategy:
+                        description: UpdateStrategy says how pods are replaced.
+                        properties:
+                          rollingUpdate:
+                            description: RollingUpdate has the parameters of a rolling
+                              update.
+                            properties:
+                              maxUnavailable:
+                                anyOf:
+                                - type: integer
+                                - type: string
+                                x-kubernetes-int-or-string: true
+                              partition:
+                                description: Pods of a StatefulSet with a lower ordinal
+                                  keep their revision.
+                                format: int32
+                                minimum: 0
+                                type: integer
+                            type: object
+                          type:
+                            enum:
+                            - RollingUpdate
+                            - OnDelete
+                            - Recreate
+                            type: string
+                        type: object
+                    type: object
+                  configOverrides:
+                    additionalProperties:
+                      additionalProperties:
+                        type: string
+                      type: object
+                    description: Values by file and key. The value $delete removes
+                      a key.
+                    type: object
+                  envOverrides:
+                    additionalProperties:
+                      type: string
+                    description: Environment of the main container. The value $delete
+                      removes a variable.
+                    type: object
+                  fileOverrides:
+                    additionalProperties:
+                      description: FileOverride changes one file. Its fields apply
+                        in the order text, mergePatch, jsonPatch, lines.
+                      properties:
+                        jsonPatch:
+                          description: A JSON patch (RFC 6902).
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        lines:
+                          description: Changes to a file that is a list of lines.
+                          properties:
+                            add:
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            remove:
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            removeRegex:
+                              description: Regular expressions that match whole lines.
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          type: object
+                        mergePatch:
+                          description: A JSON merge patch (RFC 7386).
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        text:
+                          description: Replaces the file.
+                          type: string
+                      type: object
+                    description: Other changes by file. They are applied before configOverrides.
+                    type: object
+                  jvmArgumentOverrides:
+                    description: Changes to the arguments of the JVM.
+                    properties:
+                      add:
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      remove:
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      removeRegex:
+                        description: Regular expressions that match whole lines.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  podOverrides:
+                    description: A strategic merge patch for the pod template. A container
+                      without a name is the main one.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  roleConfig:
+                    description: Settings of the role as a whole, which groups do
+                      not inherit.
+                    properties:
+                      podDisruptionBudget:
+                        description: Limits evictions. The product chooses the default.
+                        properties:
+                          enabled:
+                            description: False removes the budget.
+                            type: boolean
+                          maxUnavailable:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            x-kubernetes-int-or-string: true
+                          minAvailable:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            x-kubernetes-int-or-string: true
+                          unhealthyPodEvictionPolicy:
+                            enum:
+                            - IfHealthyBudget
+                            - AlwaysAllow
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: set maxUnavailable or minAvailable, not both
+                          rule: '!(has(self.maxUnavailable) && has(self.minAvailable))'
+                      stopped:
+                        description: No pods of this role run.
+                        type: boolean
+                    type: object
+                  roleGroups:
+                    additionalProperties:
+                      description: RoleGroup is a set of equal pods of a role.
+                      properties:
+                        cliOverrides:
+                          description: |-
+                            Arguments of the main container. A list replaces the inherited one; the item $inherit stands
+                            for that list, and $delete for no argument.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        config:
+                          description: Settings that differ from those of the role.
+                          properties:
+                            affinity:
+                              description: Affinity of the pods. It replaces the inherited
+                                one as a whole; {} removes that.
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            gracefulShutdownTimeout:
+                              description: How long a pod may take to end; 30s unless
+                                the product says otherwise.
+                              pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
+                              type: string
+                            growStorage:
+                              description: Whether existing claims grow with the capacity.
+                                By default the operator only reports the difference.
+                              type: boolean
+                            listenerClass:
+                              description: |-
+                                Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
+                                external-stable (LoadBalancer).
+                              type: string
+                            logging:
+                              description: Logging has the log levels of containers.
+                                Operators do not apply it yet, and warn if it is set.
+                              properties:
+                                containers:
+                                  additionalProperties:
+                                    description: ContainerLogging has the log levels
+                                      of one container.
+                                    properties:
+                                      console:
+                                        description: LogLevel is a threshold.
+                                        properties:
+                                          level:
+                                            enum:
+                                            - FATAL
+                                            - ERROR
+                                            - WARN
+                                            - INFO
+                                            - DEBUG
+                                            - TRACE
+                                            type: string
+                                        type: object
+                                      file:
+                                        description: LogLevel is a threshold.
+                                        properties:
+                                          level:
+                                            enum:
+                                            - FATAL
+                                            - ERROR
+                                            - WARN
+                                            - INFO
+                                            - DEBUG
+                                            - TRACE
+                                            type: string
+                                        type: object
+                                      loggers:
+                                        additionalProperties:
+                                          description: LogLevel is a threshold.
+                                          properties:
+                                            level:
+                                              enum:
+                                              - FATAL
+                                              - ERROR
+                                              - WARN
+                                              - INFO
+                                              - DEBUG
+                                              - TRACE
+                                              type: string
+                                          type: object
+                                        description: Levels by logger; ROOT is the
+                                          root logger.
+                                        type: object
+                                    type: object
+                                  type: object
+                                enableVectorAgent:
+                                  type: boolean
+                              type: object
+                            minReadySeconds:
+                              format: int32
+                              minimum: 0
+                              type: integer
+                            persistentVolumeClaimRetentionPolicy:
+                              description: Whether claims are deleted with their pods.
+                                By default they stay.
+                              properties:
+                                whenDeleted:
+                                  description: When the role group or the cluster
+                                    is deleted.
+                                  enum:
+                                  - Retain
+                                  - Delete
+                                  type: string
+                                whenScaled:
+                                  description: When the role group is scaled down.
+                                  enum:
+                                  - Retain
+                                  - Delete
+                                  type: string
+                              type: object
+                            priorityClassName:
+                              type: string
+                            reset:
+                              description: Inherited settings to drop, as paths such
+                                as resources.cpu.max.
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            resources:
+                              description: Resources are those of the main container,
+                                and the data volumes.
+                              properties:
+                                cpu:
+                                  description: Range is a request and a limit.
+                                  properties:
+                                    max:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                    min:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                  type: object
+                                ephemeralStorage:
+                                  description: Range is a request and a limit.
+                                  properties:
+                                    max:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                    min:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                  type: object
+                                extended:
+                                  additionalProperties:
+                                    anyOf:
+                                    - type: integer
+                                    - type: string
+                                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                    x-kubernetes-int-or-string: true
+                                  description: Extended resources by name.
+                                  type: object
+                                memory:
+                                  description: Memory is a limit and a request.
+                                  properties:
+                                    limit:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                    request:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      description: By default the limit.
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                  type: object
+                                storage:
+                                  description: Applies to every data volume.
+                                  properties:
+                                    capacity:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      description: 10Gi unless the product says otherwise.
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
+                                    storageClass:
+                                      description: By default that of the cluster.
+                                        An empty string means no class.
+                                      type: string
+                                  type: object
+                                volumes:
+                                  additionalProperties:
+                                    description: Storage describes the claim of a
+                                      data volume.
+                                    properties:
+                                      capacity:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        description: 10Gi unless the product says
+                                          otherwise.
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      storageClass:
+                                        description: By default that of the cluster.
+                                          An empty string means no class.
+                                        type: string
+                                    type: object
+                                  description: Differences from storage, by the name
+                                    of the data volume.
+                                  type: object
+                              type: object
+                            restartOnConfigChange:
+                              description: Whether pods restart when their configuration
+                                changes. By default they do.
+                              type: boolean
+                            revisionHistoryLimit:
+                              format: int32
+                              minimum: 0
+                              type: integer
+                            serviceAnnotations:
+                              description: ServiceAnnotations are the annotations
+                                of the Services of a role group.
+                              properties:
+                                client:
+                                  additionalProperties:
+                                    type: string
+                                  type: object
+                                headless:
+                                  additionalProperties:
+                                    type: string
+                                  type: object
+                                metrics:
+                                  additionalProperties:
+                                    type: string
+                                  type: object
+                              type: object
+                            updateStrategy:
+                              description: UpdateStrategy says how pods are replaced.
+                              properties:
+                                rollingUpdate:
+                                  description: RollingUpdate has the parameters of
+                                    a rolling update.
+                                  properties:
+                                    maxUnavailable:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      x-kubernetes-int-or-string: true
+                                    partition:
+                                      description: Pods of a StatefulSet with a lower
+                                        ordinal keep their revision.
+                                      format: int32
+                                      minimum: 0
+                                      type: integer
+                                  type: object
+                                type:
+                                  enum:
+                                  - RollingUpdate
+                                  - OnDelete
+                                  - Recreate
+                                  type: string
+                              type: object
+                          type: object
+                        configOverrides:
+                          additionalProperties:
+                            additionalProperties:
+                              type: string
+                            type: object
+                          description: Values by file and key. The value $delete removes
+                            a key.
+                          type: object
+                        envOverrides:
+                          additionalProperties:
+                            type: string
+                          description: Environment of the main container. The value
+                            $delete removes a variable.
+                          type: object
+                        fileOverrides:
+                          additionalProperties:
+                            description: FileOverride changes one file. Its fields
+                              apply in the order text, mergePatch, jsonPatch, lines.
+                            properties:
+                              jsonPatch:
+                                description: A JSON patch (RFC 6902).
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              lines:
+                                description: Changes to a file that is a list of lines.
+                                properties:
+                                  add:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  remove:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  removeRegex:
+                                    description: Regular expressions that match whole
+                                      lines.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                type: object
+                              mergePatch:
+                                description: A JSON merge patch (RFC 7386).
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              text:
+                                description: Replaces the file.
+                                type: string
+                            type: object
+                          description: Other changes by file. They are applied before
+                            configOverrides.
+                          type: object
+                        jvmArgumentOverrides:
+                          description: Changes to the arguments of the JVM.
+                          properties:
+                            add:
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            remove:
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            removeRegex:
+                              description: Regular expressions that match whole lines.
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          type: object
+                        podOverrides:
+                          description: A strategic merge patch for the pod template.
+                            A container without a name is the main one.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        replicas:
+                          description: Number of pods. Leave it out to let an autoscaler
+                            decide; a new group then starts with one.
+                          format: int32
+                          maximum: 10000
+                          minimum: 0
+                          type: integer
+                      type: object
+                    description: Role groups by name.
+                    maxProperties: 256
+                    type: object
+                    x-kubernetes-validations:
+                    - message: 'role group names become part of object names and labels:
+                        use at most 63 lower-case letters, digits and inner hyphens'
+                      rule: self.all(k, size(k) <= 63 && k.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))
+                type: object
+                x-kubernetes-validations:
+                - message: an ensemble is one role group with 1, 3, 5, 7 or 9 replicas
+                  rule: has(self.roleGroups) && size(self.roleGroups) == 1 && self.roleGroups.all(g,
+                    has(self.roleGroups[g].replicas) && self.roleGroups[g].replicas
+                    in [1, 3, 5, 7, 9])
+                - message: 'the members of an ensemble cannot change: new servers
+                    could outvote those that have the data'
+                  rule: self.roleGroups.all(g, g in oldSelf.roleGroups && self.roleGroups[g].replicas
+                    == oldSelf.roleGroups[g].replicas)
+            required:
+            - servers
+            type: object
+          status:
+            description: ClusterStatus is what the operator reports about a product
+              cluster.
+            properties:
+              components:
+                description: Components that make up the resource, by name.
+                items:
+                  description: ComponentStatus is what is remembered of one component
+                    between passes.
+                  properties:
+                    condition:
+                      description: Type of the condition that reports on the component.
+                      type: string
+                    name:
+                      description: |-
+                        Name of the component; the label armature.dev/component of its objects
+                        has the same value.
+                      type: string
+                    started:
+                      description: |-
+                        True from the moment when the component's prerequisites were first met.
+                        It stays true until the component is retired, so that a condition which
+                        somebody resets does not hold the component back again.
+                      type: boolean
+                  required:
+                  - condition
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              conditions:
+                description: |-
+                  Conditions: one for each component, and Ready, which is True when every
+                  component is.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              groups:
+                description: The workload of each role group.
+                items:
+                  description: GroupStatus describes the workload of a role group.
+                  properties:
+                    configHash:
+                      description: Hash of the configuration in the pod template.
+                      type: string
+                    desired:
+                      format: int32
+                      type: integer
+                    image:
+                      description: Image of the main container.
+                      type: string
+                    name:
+                      type: string
+                    ready:
+                      format: int32
+                      type: integer
+                    revision:
+                      description: The revision that the workload rolls out.
+                      type: string
+                    role:
+                      type: string
+                    updated:
+                      format: int32
+                      type: integer
+                  required:
+                  - desired
+                  - name
+                  - ready
+                  - role
+                  - updated
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
+              observedGeneration:
+                description: |-
+                  Generation of the resource that this status was computed from. Zero
+                  until the first pass.
+                format: int64
+                type: integer
+              pods:
+                description: Ready and desired pods of all role groups, as in 2/3.
+                type: string
+              roleGroups:
+                additionalProperties:
+                  items:
+                    type: string
+                  type: array
+                description: Names of the role groups that have objects, by role.
+                  A removed group stays until they are gone.
+                type: object
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: 'the name becomes part of labels and Services: use at most 63 lower-case
+            letters, digits and hyphens, and begin with a letter'
+          rule: size(self.metadata.name) <= 63 && self.metadata.name.matches('^[a-z][-a-z0-9]*$')
+    served: true
+    storage: true
+    subresources:
+      status: {}
