@@ -10,7 +10,11 @@
 //	foreign        how is a kind of another operator managed?
 //	suspension     what becomes of a product that is switched off?
 //	drain          how does something end in order?
+//	codehost       how are things behind a REST API managed?
 //
 // In each of them the function Components is the whole operator. Its tests show what it
 // does without a cluster; the tests of this package run all of them on an API server.
+// The test of codehost does that itself.
+//
+// hdfs and hive are different: they sketch product clusters, and have kinds of their own.
 package examples
