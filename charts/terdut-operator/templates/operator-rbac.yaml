@@ -1,0 +1,43 @@
+{{- $watched := include "terdut-operator.namespaces" . | fromJsonArray }}
+{{- $file := ternary "generated/roles-block-owner-deletion.yaml" "generated/roles.yaml" .Values.rbac.blockOwnerDeletion }}
+{{- $printed := .Files.Get $file | replace "%RELEASE%" .Release.Namespace }}
+{{- $roles := (include "terdut-operator.webhooks" . | fromYaml).roles | default list }}
+{{- range $watched }}
+  {{- $roles = concat $roles ($printed | replace "%WATCHED%" . | fromYaml).eachNamespace }}
+{{- else }}
+  {{- $roles = concat $roles ($printed | fromYaml).allNamespaces }}
+{{- end }}
+{{- $rulesByNamespace := dict }}
+{{- range $roles }}
+  {{- $_ := set $rulesByNamespace .namespace (concat (get $rulesByNamespace .namespace | default list) .rules | uniq) }}
+{{- end -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: 'terdut-operator'
+  namespace: {{ quote .Release.Namespace }}
+{{- range $namespace, $rules := $rulesByNamespace }}
+{{- $kind := "ClusterRole" }}
+{{- $metadata := dict "name" (print "terdut-operator." $.Release.Namespace) }}
+{{- if $namespace }}
+  {{- $kind = "Role" }}
+  {{- $_ := set $metadata "namespace" $namespace }}
+{{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}
+metadata: {{- toYaml $metadata | nindent 2 }}
+rules: {{- toYaml $rules | nindent 0 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata: {{- toYaml $metadata | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ $kind }}
+  name: {{ quote $metadata.name }}
+subjects:
+- kind: ServiceAccount
+  name: 'terdut-operator'
+  namespace: {{ quote $.Release.Namespace }}
+{{- end }}

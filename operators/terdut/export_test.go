@@ -1,0 +1,3 @@
+package terdut
+
+var BuildServer = Config{}.buildServer
