@@ -60,7 +60,7 @@ type outcome struct {
 
 // bench runs contenders against one plane.
 type bench struct {
-	plane    *plane
+	plane    *measure.Plane
 	settings settings
 	audit    *measure.AuditLog
 	client   client.Client
@@ -222,5 +222,5 @@ func (b *bench) with(ctx context.Context, o order, do func(*subject) error) erro
 }
 
 func (b *bench) order(c contender, namespace string) order {
-	return order{Contender: c.slug, Kubeconfig: b.plane.kubeconfig, Namespace: namespace}
+	return order{Contender: c.slug, Kubeconfig: b.plane.Kubeconfig, Namespace: namespace}
 }

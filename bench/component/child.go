@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/armature-go/armature/bench/measure"
 )
@@ -127,7 +126,7 @@ func (p *process) answer(ctx context.Context, q question) (answer, error) {
 	a := answer{CPU: measure.CPUTime(), Moved: p.traffic.Read(), Mallocs: before - p.own}
 	defer func() { p.own += measure.Allocations() - before }()
 	var err error
-	if a.Passes, a.Time, err = passes(); err != nil {
+	if a.Passes, a.Time, err = measure.Passes(); err != nil {
 		return a, err
 	}
 	switch q.Do {
@@ -140,24 +139,4 @@ func (p *process) answer(ctx context.Context, q question) (answer, error) {
 		err = fmt.Errorf("there is no answer to %q", q.Do)
 	}
 	return a, err
-}
-
-// passes returns how many there were in this process, and the time in them, as
-// controller-runtime counts them.
-func passes() (int, time.Duration, error) {
-	families, err := metrics.Registry.Gather()
-	if err != nil {
-		return 0, 0, err
-	}
-	n, seconds := uint64(0), 0.0
-	for _, f := range families {
-		if f.GetName() != "controller_runtime_reconcile_time_seconds" {
-			continue
-		}
-		for _, m := range f.GetMetric() {
-			n += m.GetHistogram().GetSampleCount()
-			seconds += m.GetHistogram().GetSampleSum()
-		}
-	}
-	return int(n), time.Duration(seconds * float64(time.Second)), nil
 }

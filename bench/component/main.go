@@ -100,12 +100,12 @@ var errNoServer = errors.New("there is no plane")
 
 // compare runs the contenders and tells the results.
 func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
-	p, err := startPlane(o.plane, stderr)
+	p, err := measure.StartPlane(o.plane, stderr)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoServer, err)
 	}
 	r, err := all(ctx, o, p, stderr)
-	if err := errors.Join(err, p.stop()); err != nil {
+	if err := errors.Join(err, p.Stop()); err != nil {
 		return err
 	}
 	if err := r.text().Print(stdout); err != nil {
@@ -124,8 +124,8 @@ func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 }
 
 // all runs the contenders on one plane.
-func all(ctx context.Context, o options, p *plane, stderr io.Writer) (report, error) {
-	cfg, err := measure.Load(p.kubeconfig, "bench-party")
+func all(ctx context.Context, o options, p *measure.Plane, stderr io.Writer) (report, error) {
+	cfg, err := measure.Load(p.Kubeconfig, "bench-party")
 	if err != nil {
 		return report{}, err
 	}
@@ -148,7 +148,7 @@ func all(ctx context.Context, o options, p *plane, stderr io.Writer) (report, er
 	if err := install(ctx, c); err != nil {
 		return report{}, err
 	}
-	audit, err := measure.OpenAudit(p.audit, p.kubeconfig)
+	audit, err := measure.OpenAudit(p.Audit, p.Kubeconfig)
 	if err != nil {
 		return report{}, err
 	}

@@ -1,4 +1,4 @@
-package main
+package measure
 
 import (
 	"bufio"
@@ -10,22 +10,20 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
-
-	"github.com/armature-go/armature/bench/measure"
 )
 
-// plane is a throw-away plane: an API server with its controllers and nodes.
-type plane struct {
-	kubeconfig string
-	audit      string // path of the log
+// Plane is a throw-away plane: an API server with its controllers and nodes.
+type Plane struct {
+	Kubeconfig string
+	Audit      string // path of the log
 
 	cmd   *exec.Cmd
 	alive io.Closer // it lives as long as this is open
 }
 
-// startPlane runs the program with a command that waits for the end of its input, so
+// StartPlane runs the program with a command that waits for the end of its input, so
 // that the plane goes, and cleans up, however this process ends.
-func startPlane(program string, stderr io.Writer) (*plane, error) {
+func StartPlane(program string, stderr io.Writer) (*Plane, error) {
 	cmd := exec.Command(program, "run", "--audit", "--", "sh", "-c", `echo "$KUBECONFIG"; cat`)
 	cmd.Env = append(os.Environ(), fmt.Sprintf("PLANE_PARENT=%d", os.Getpid()))
 	var said strings.Builder
@@ -46,19 +44,19 @@ func startPlane(program string, stderr io.Writer) (*plane, error) {
 		first, _ := bufio.NewReader(out).ReadString('\n') // an empty line says that there was none
 		line <- strings.TrimSpace(first)
 	}()
-	p := &plane{cmd: cmd, alive: in}
+	p := &Plane{cmd: cmd, alive: in}
 	select {
-	case p.kubeconfig = <-line:
-	case <-time.After(2 * measure.Patience):
+	case p.Kubeconfig = <-line:
+	case <-time.After(2 * Patience):
 	}
-	if p.kubeconfig == "" {
+	if p.Kubeconfig == "" {
 		err := errors.Join(errors.New("no API server came up"), cmd.Process.Kill(), cmd.Wait())
 		fmt.Fprint(stderr, said.String())
 		return nil, err
 	}
-	p.audit = filepath.Join(filepath.Dir(p.kubeconfig), "audit.log")
+	p.Audit = filepath.Join(filepath.Dir(p.Kubeconfig), "audit.log")
 	return p, nil
 }
 
-// stop ends the plane, which removes everything of it.
-func (p *plane) stop() error { return errors.Join(p.alive.Close(), p.cmd.Wait()) }
+// Stop ends the plane, which removes everything of it.
+func (p *Plane) Stop() error { return errors.Join(p.alive.Close(), p.cmd.Wait()) }
