@@ -7,7 +7,7 @@ export GOWORK := off
 
 MODULES  := $(patsubst %/,%,$(dir $(wildcard go.mod */go.mod */*/go.mod)))
 AGAIN    := $(MAKE)
-PROGRAMS := cmd/armature operators/cmd/webapp-operator plane
+PROGRAMS := cmd/armature operators/cmd/terdut-operator operators/cmd/terdut-server operators/cmd/trino-operator operators/cmd/webapp-operator operators/cmd/zookeeper-operator plane
 
 # The plane is two thousand packages. Whoever compiles it with the settings of
 # plane/build finds them in Go's cache; any other setting compiles them again.
@@ -20,7 +20,7 @@ help: ## this list
 
 .PHONY: build
 build: plane pack ## all programs, into bin
-	go build -o bin/ ./cmd/armature ./cmd/armature/kubectl-armature ./cmd/armature/armature-vet ./operators/cmd/webapp-operator
+	go build -o bin/ ./cmd/armature ./cmd/armature/kubectl-armature ./cmd/armature/armature-vet ./operators/cmd/...
 	ln -sf kubectl-armature bin/kubectl_complete-armature
 
 .PHONY: plane
@@ -42,9 +42,33 @@ demo: ## watch an operator at work
 demo-containers: plane ## the same operator and its pods as real containers; needs root, and crun or runc
 	plane/demo/containers.sh
 
+.PHONY: demo-trino
+demo-trino: plane trino ## a real Trino is scaled, changed, broken and stopped; needs crun, and 10 GB of memory
+	go build -o bin/ ./operators/cmd/trino-operator
+	operators/trino/demo/demo.sh
+
+# Or your own unpacked trino-server 434, if /usr/bin has python and Java 17.
+export ARMATURE_TRINO ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/armature/trino-434
+
+.PHONY: trino
+trino: $(ARMATURE_TRINO)/bin ## fetch Trino from conda-forge: 1 GB
+$(ARMATURE_TRINO)/bin:
+	@command -v micromamba >/dev/null || { echo 'install micromamba, or set ARMATURE_TRINO to a directory with trino-server 434' >&2 && exit 1; }
+	@echo 'Fetching trino-server 434, OpenJDK 17 and Python from conda-forge: 1.0 GB, and 1.5 GB in $(ARMATURE_TRINO)'
+	micromamba create -y -q -p '$(ARMATURE_TRINO)' --override-channels -c conda-forge trino-server=434 openjdk=17 python=3.11
+
+# Debian's Alertmanager has no url_file yet, and go install of a newer one than this lacks its web page.
+ALERTMANAGER ?= bin/alertmanager
+bin/alertmanager:
+	GOBIN=$(CURDIR)/bin go install github.com/prometheus/alertmanager/cmd/alertmanager@v0.28.1
+
+.PHONY: demo-terdut
+demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an incident; needs root, crun or runc, helm and postgresql
+	ALERTMANAGER=$(ALERTMANAGER) operators/terdut/demo/run.sh
+
 # --- tests
 
-FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride
+FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
 # share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
@@ -55,10 +79,10 @@ fuzz = go test -c -vet=off -ldflags=-s -o bin/fuzz/$(1).test ./$(1) && cd $(1) &
 
 # Packages whose tests let goroutines share memory run under the race detector, and only there. Those of
 # operator use apply from many goroutines; its own tests do not.
-RACED := ./operator/... ./armaturetest/... ./component/... ./internal/...
+RACED := ./operator/... ./armaturetest/... ./component/... ./external/... ./internal/...
 
 # Packages that take a minute or more, the slowest first. Each is a job of its own.
-SLOW := ./cmd/armature/command ./operators/webapp ./kind ./apply
+SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operators/webapp ./kind ./apply
 
 # Packages of the root module whose tests run real containers. Like plane, each has the machine to itself.
 CONTAINERS := $(wildcard ./operators/zookeeper ./operators/trino ./operators/terdut/demo)
@@ -147,9 +171,14 @@ generated: bin/fresh bin/controller-gen ## is what generators make checked in?
 .PHONY: generate
 generate: bin/controller-gen ## deep copies and CRDs
 	bin/controller-gen object paths=./api/...
+	bin/controller-gen object crd:maxDescLen=0 paths=./cluster/acceptance/internal/testapi output:crd:dir=cluster/acceptance/testdata
 	bin/controller-gen object crd paths=./operators/webapp/... output:crd:dir=operators/webapp/crd
+	for p in zookeeper trino; do bin/controller-gen object crd paths=./operators/$$p/v1alpha1 output:crd:dir=operators/$$p/crd; done
+	for p in hdfs hive; do bin/controller-gen object crd:maxDescLen=0 paths=./operators/examples/$$p/v1alpha1 output:crd:dir=operators/examples/$$p/crd; done
 	bin/controller-gen object crd paths=./operators/examples/v1alpha1/... output:crd:dir=operators/examples/crd
 	bin/controller-gen object crd paths=./operators/examples/first/... output:crd:dir=operators/examples/first/crd
+	operators/terdut/crd/generate.sh bin/controller-gen
+	go run ./operators/cmd/terdut-operator chart --to charts/terdut-operator
 
 .PHONY: deps
 deps: ## the modules that each program links, into deps.txt beside it
@@ -183,6 +212,16 @@ bench-apply: plane ## what it costs to keep objects as desired, beside other way
 bench-component: plane ## what a pass, an owner and two thousand owners cost, beside an operator by hand: six minutes
 	go build -C bench -o ../bin/bench-component ./component
 	bin/bench-component -plane bin/plane $(FLAGS)
+
+.PHONY: bench-cluster
+bench-cluster: plane ## what a hundred product clusters cost, beside an operator on operator-go
+	go build -C bench -o ../bin/bench-cluster ./cluster
+	bin/bench-cluster -plane bin/plane $(FLAGS)
+
+.PHONY: bench-external
+bench-external: plane ## how many requests 200 teams of the terdut operator take: at first, at rest and in a resync
+	go build -C bench -o ../bin/bench-external ./external
+	bin/plane run --audit -- sh -c 'bin/bench-external $(FLAGS) "$$KUBECONFIG"'
 
 .PHONY: bench-containers
 bench-containers: plane ## how long real pods take to be ready, and what plane needs for each; needs root
