@@ -141,9 +141,10 @@ func (r *hookRunner[C]) Converge(ctx context.Context, env component.DriverEnv) (
 		if err == nil {
 			continue
 		}
-		if condition.IsWait(err) {
+		if cause, ok := errors.AsType[*condition.WaitError](err); ok && condition.IsWait(err) {
 			wait := condition.NewWait(h.Name+": "+err.Error(), max(cmp.Or(max(condition.RequeueAfter(err), 0), defaultHookRetry), time.Second))
-			wait.Reason, errs = condition.ReasonOf(err), append(errs, wait)
+			wait.Reason, wait.Throttled = condition.ReasonOf(err), cause.Throttled
+			errs = append(errs, wait)
 		} else if errs = append(errs, fmt.Errorf("%s: %w", h.Name, err)); !h.ContinueOnError {
 			break
 		}

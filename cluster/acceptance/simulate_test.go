@@ -86,6 +86,9 @@ func TestAllStagesTreatResultsAlike(t *testing.T) {
 			"wait and error": {errors.Join(errWait, errBroken), []string{"Degraded True ReconcileError: broken"}},
 			"invalid":        {&condition.InvalidError{Field: "spec.x", Problem: "wrong"}, []string{"Degraded True", "Stalled True ReconcileError: spec.x"}},
 		} {
+			if stage == "declare" && name == "throttled" { // it sends no request
+				continue
+			}
 			t.Run(string(stage)+"/"+name, func(t *testing.T) {
 				s := simulate(t, db(""), inject(stage, c.err))
 				res := s.pass(append(c.want, "Ready False", "Available False")...)
