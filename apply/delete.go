@@ -124,6 +124,38 @@ func (a *Applier) Release(ctx context.Context, owner, obj object.Object) (Result
 	if releaseSteps(owner, existing) == nil {
 		return Result{Op: object.OpNone, Live: existing}, nil
 	}
+	return a.releaseLive(ctx, owner, key)
+}
+
+// ReleaseAll releases the objects of [Applier.Owned], and those that this process has applied and the
+// cache does not show yet.
+func (a *Applier) ReleaseAll(ctx context.Context, owner object.Object, kinds []schema.GroupVersionKind) error {
+	owned, err := a.Owned(ctx, owner, kinds)
+	if err != nil {
+		return err
+	}
+	keys := a.records.keys(owner.GetUID())
+	for _, obj := range owned {
+		key, err := object.KeyOf(a.client.Scheme(), obj)
+		if err != nil {
+			return err
+		}
+		if !a.HasApplied(owner, key) {
+			keys = append(keys, key)
+		}
+	}
+	for _, key := range keys {
+		if !slices.Contains(kinds, key.GVK) {
+			continue
+		}
+		if _, err := a.releaseLive(ctx, owner, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *Applier) releaseLive(ctx context.Context, owner object.Object, key object.Key) (Result, error) {
 	return a.removeFromOwner(ctx, owner, key, func(live object.Object) (object.Op, error) {
 		if len(a.otherOwners(owner, live)) > 0 && shares(owner, live) {
 			return a.leaveShared(ctx, owner, live, key)

@@ -20,20 +20,21 @@ import (
 // of the two exists. So the applier asks the API server before an object changes its owner, and before
 // it deletes one that garbage collection would leave.
 
-// liveOwnerUID returns the UID of the owner that has this name now; empty if there is none. It takes
+// readOwner returns the metadata of the owner that has this name now; empty if there is none. It takes
 // the permission to list owners, as watching them does.
-func (a *Applier) liveOwnerUID(ctx context.Context, owner object.Key) (types.UID, error) {
+func (a *Applier) readOwner(ctx context.Context, owner object.Key) (metav1.ObjectMeta, error) {
 	found, err := a.listMetadata(ctx, owner, client.MatchingFields{"metadata.name": owner.Name})
 	if err != nil || len(found.Items) == 0 {
-		return "", err
+		return metav1.ObjectMeta{}, err
 	}
-	return found.Items[0].UID, nil
+	return found.Items[0].ObjectMeta, nil
 }
 
-// ensureOwnerExists returns a [*condition.WaitError] if the owner, by its UID, does not exist any more.
+// ensureOwnerExists returns a [*condition.WaitError] if the owner, by its UID, does not exist any more,
+// or if its deletion has begun since it was read: the garbage collector may have orphaned its objects.
 func (a *Applier) ensureOwnerExists(ctx context.Context, owner object.Object, key object.Key) error {
-	uid, err := a.liveOwnerUID(ctx, key)
-	if err == nil && uid != owner.GetUID() {
+	live, err := a.readOwner(ctx, key)
+	if err == nil && (live.UID != owner.GetUID() || live.DeletionTimestamp != nil && owner.GetDeletionTimestamp() == nil) {
 		return condition.NewWait(key.Short()+" was deleted meanwhile", conflictRetry)
 	}
 	return err
@@ -46,8 +47,8 @@ func (a *Applier) ensureOwnerNotRecreated(ctx context.Context, owner object.Obje
 	if err != nil {
 		return err
 	}
-	uid, err := a.liveOwnerUID(ctx, key)
-	if err == nil && uid != "" && uid != owner.GetUID() {
+	live, err := a.readOwner(ctx, key)
+	if err == nil && live.UID != "" && live.UID != owner.GetUID() {
 		return condition.NewWait(key.Short()+" was deleted and created again meanwhile", conflictRetry)
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -105,6 +106,13 @@ func (r *records) remove(owner types.UID, key object.Key) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.byOwner[owner], key)
+}
+
+// keys returns the keys of all objects of the owner.
+func (r *records) keys(owner types.UID) []object.Key {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Collect(maps.Keys(r.byOwner[owner]))
 }
 
 // trackedKeys returns the keys of the owner's tracked objects.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/armature-go/armature/armaturetest"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/feature"
@@ -99,10 +100,12 @@ func staysUntilDrained(t *testing.T, policy metav1.DeletionPropagation, without 
 	f.eventually("", begun)
 }
 
-// Deleting an owner with --cascade=orphan keeps its objects, drained or not.
+// Deleting an owner with --cascade=orphan keeps its objects, drained or not, even those that the cache does not show yet.
 func TestAnOwnerThatIsDeletedAloneLeavesItsObjects(t *testing.T) {
 	f := setUp(t)
-	f.run(configMaps, func(x *thing, _ *resource.Facts) ([]component.Component, error) {
+	var net armaturetest.Network
+	f.health = armaturetest.FreeAddress()
+	f.runWith(configMaps, func(x *thing, _ *resource.Facts) ([]component.Component, error) {
 		return []component.Component{{Name: "store", Condition: "StoreReady", Resources: []component.Resource{
 			resource.Manage(f.configMap("plain")),
 			resource.Manage(f.configMap("tracked")).Tracked(),
@@ -111,7 +114,9 @@ func TestAnOwnerThatIsDeletedAloneLeavesItsObjects(t *testing.T) {
 				return nil
 			}),
 		}}}, nil
-	})
+	}, net.Wrap)
+	f.ready("ok")
+	net.Delay("configmaps", time.Hour)
 	x := f.create("a", "")
 	f.wait("a", "Ready True Healthy")
 	if err := f.Delete(t.Context(), x, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
@@ -124,6 +129,32 @@ func TestAnOwnerThatIsDeletedAloneLeavesItsObjects(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, cm.ObjectMeta, err)
 		}
 	}
+}
+
+func TestAStaleOwnerDoesNotTakeBackOrphans(t *testing.T) {
+	f := setUp(t)
+	var net armaturetest.Network
+	f.runWith(configMaps, func(*thing, *resource.Facts) ([]component.Component, error) {
+		return []component.Component{{Name: "store", Condition: "StoreReady", Resources: []component.Resource{
+			resource.Manage(f.configMap("plain")), resource.Manage(f.configMap("tracked")).Tracked(),
+		}}}, nil
+	}, net.Wrap)
+	x, cm := f.create("a", ""), f.configMap("plain")
+	f.wait("a", "Ready True Healthy")
+	net.Delay("things.test.armature.dev", time.Hour)
+	if err := f.Delete(t.Context(), x, client.PropagationPolicy(metav1.DeletePropagationOrphan)); err != nil {
+		t.Fatal(err)
+	}
+	// The garbage collector does this too, but only once it has discovered the kind.
+	if err := f.Patch(t.Context(), cm, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"ownerReferences":null}}`))); err != nil {
+		t.Fatal(err)
+	}
+	armaturetest.AwaitPasses(t, f.name, 3)
+	if err := f.Get(t.Context(), client.ObjectKeyFromObject(cm), cm); err != nil || len(cm.OwnerReferences) > 0 {
+		t.Errorf("the orphan has the owners %v: %v", cm.OwnerReferences, err)
+	}
+	net.Delay("things.test.armature.dev", 0)
+	f.ended("a")
 }
 
 // An object that must be drained stays while its component cannot be built, and its owner

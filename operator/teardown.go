@@ -74,7 +74,8 @@ func (e *componentError) Unwrap() error { return e.error }
 // deleteObjects drains and deletes the objects that the owner tracks, and removes the finalizer
 // once they are gone. Until then it returns a wait.
 func (p *pass) deleteObjects(ctx context.Context) ([]component.Change, error) {
-	if p.changes.isOrphaning(p.name, p.owner.GetUID()) {
+	// The cache has an owner before the event handlers see it.
+	if slices.Contains(p.owner.GetFinalizers(), metav1.FinalizerOrphanDependents) || p.changes.isOrphaning(p.name, p.owner.GetUID()) {
 		return nil, p.releaseAll(ctx)
 	}
 	p.components, p.buildErr = p.builder.Components(ctx, p.owner, p.reads, &p.state.secrets)
@@ -195,18 +196,8 @@ func (p *pass) isNamespaceTerminating(ctx context.Context) bool {
 // garbage collector does that as well for objects that refer to the owner, but it deletes those
 // that it has not seen yet.
 func (p *pass) releaseAll(ctx context.Context) error {
-	owned, err := p.applier.Owned(ctx, p.owner, p.access.owns)
-	if err != nil {
+	if err := p.applier.ReleaseAll(ctx, p.owner, p.access.owns); err != nil {
 		return err
-	}
-	tracked, err := p.applier.Tracked(ctx, p.owner, p.access.owns)
-	if err != nil {
-		return err
-	}
-	for _, obj := range append(owned, tracked...) {
-		if _, err := p.applier.Release(ctx, p.owner, obj); err != nil {
-			return err
-		}
 	}
 	return p.applier.RemoveFinalizer(ctx, p.owner)
 }
