@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -355,13 +356,9 @@ func (a *Applier) limitReplicas(ctx context.Context, req request) (why string, e
 	if err != nil || existing == nil { // it may have been deleted to be recreated while its pods run, and fewer replicas would delete some
 		return "", err
 	}
-	live, err := runtime.DefaultUnstructuredConverter.ToUnstructured(existing)
-	if err != nil {
+	has, err := readReplicas(existing)
+	if err != nil || desired <= has {
 		return "", err
-	}
-	has, _, _ := unstructured.NestedInt64(live, replicasPath...)
-	if desired <= has {
-		return "", nil
 	}
 	var templates []claimTemplate
 	for _, template := range listAt(req.tree, path) {
@@ -385,4 +382,13 @@ func (a *Applier) limitReplicas(ctx context.Context, req request) (why string, e
 	}
 	why = fmt.Sprintf("%s has %d of %d pods until claim %s is deleted", req.key.Short(), can, desired, until)
 	return why, unstructured.SetNestedField(req.tree, can, replicasPath...)
+}
+
+func readReplicas(obj object.Object) (int64, error) {
+	if set, ok := obj.(*appsv1.StatefulSet); ok && set.Spec.Replicas != nil { // converting all of it is slow
+		return int64(*set.Spec.Replicas), nil
+	}
+	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
+	replicas, _, _ := unstructured.NestedInt64(tree, replicasPath...)
+	return replicas, err
 }

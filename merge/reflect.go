@@ -247,7 +247,7 @@ func (f *folder) decodeValue(t *goType, r *Rules, tree any, v reflect.Value) {
 			f.decodeValue(t.elem, r.forEach(), item, v.Index(i))
 		}
 	case r.Strategy != Deep:
-		f.decodeResult(tree, v.Addr().Interface())
+		f.decodeLeaf(tree, v.Addr().Interface())
 	case t.category == mapType:
 		v.Set(reflect.MakeMapWithSize(t.Type, len(fields)))
 		key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
@@ -266,6 +266,17 @@ func (f *folder) decodeValue(t *goType, r *Rules, tree any, v reflect.Value) {
 			f.decodeValue(field.typ, r.Fields[name], child, target)
 		}
 	}
+}
+
+func (f *folder) decodeLeaf(tree, into any) {
+	text, _ := tree.(string)
+	if quantity, ok := into.(*resource.Quantity); ok { // common enough for a shortcut
+		if parsed, err := resource.ParseQuantity(text); err == nil {
+			*quantity = parsed
+			return
+		}
+	}
+	f.decodeResult(tree, into)
 }
 
 // hasDirectItems reports whether a list is encoded and decoded item by item.

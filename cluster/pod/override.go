@@ -113,9 +113,11 @@ func (b Base) Complete(result *corev1.PodTemplateSpec) {
 // layer; nil if there is none.
 func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 	before, after := volumesByName(b.Template), volumesByName(result)
-	for _, v := range slices.Concat(b.Template.Spec.Volumes, result.Spec.Volumes) {
-		if slices.Contains(b.Claims, v.Name) || IsReservedVolume(v.Name) && !equality.Semantic.DeepEqual(before[v.Name], after[v.Name]) {
-			return &merge.Error{Path: []string{"spec", "volumes", "[name=" + v.Name + "]"}, Problem: "the operator manages the volume of that name; give yours another one"}
+	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if slices.Contains(b.Claims, name) || IsReservedVolume(name) && !equality.Semantic.DeepEqual(before[name], after[name]) {
+			return &merge.Error{Path: []string{"spec", "volumes", "[name=" + name + "]"}, Problem: "the operator manages the volume of that name; give yours another one"}
 		}
 	}
 	generated, containers := containersByName(b.Template), containersByName(result)
