@@ -77,8 +77,11 @@ func (a *Applier) ApplyStatus(ctx context.Context, owner object.Object, status m
 		}
 	}
 	switch {
-	case apierrors.IsNotFound(err): // the owner is gone, and its status with it
-		return nil, nil //nolint:nilnil // there is no status any more
+	case apierrors.IsNotFound(err):
+		if found, _ := a.readOwner(ctx, key); found.UID != "" && found.UID == owner.GetUID() {
+			return nil, fmt.Errorf("%s has no status subresource; add it to the CustomResourceDefinition: %w", key.GVK.Kind, err)
+		}
+		return nil, nil //nolint:nilnil // the owner is gone, and its status with it
 	case apierrors.IsConflict(err):
 		return nil, condition.NewWait(key.Short()+" changed meanwhile", conflictRetry)
 	case isUnreadable(err):

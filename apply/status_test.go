@@ -353,3 +353,14 @@ func TestStatusOfAnUndecodableOwnerIsWrittenOnce(t *testing.T) {
 		t.Error("after somebody else's write it is looked after once")
 	}
 }
+
+func TestStatusWithoutASubresourceIsAnError(t *testing.T) {
+	f := setUp(t)
+	owner := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+	owner.SetNamespace(f.owner.GetNamespace())
+	owner.SetName("owner")
+	f.must(f.Create(t.Context(), owner))
+	if _, err := f.applier.ApplyStatus(t.Context(), owner, conditions("Ready=True")); !strings.Contains(fmt.Sprint(err), "no status subresource") {
+		t.Errorf("got %v, want an error about the subresource", err)
+	}
+}
