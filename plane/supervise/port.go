@@ -6,11 +6,18 @@ import (
 	"fmt"
 	"net"
 	"syscall"
+	"time"
 )
 
 // soReusePort is SO_REUSEPORT, which package syscall does not name on every
 // architecture.
 const soReusePort = 15
+
+// The API server of a plane that has just been killed holds its port a little longer.
+const (
+	releaseTimeout = 2 * time.Second
+	releasePoll    = 50 * time.Millisecond
+)
 
 // reservation keeps a TCP port on the loopback interface for a child that
 // shares it. Nobody can connect while the child does not listen, and nobody
@@ -26,6 +33,10 @@ func reserve(port int) (*reservation, error) {
 		// Sharing works between all processes of a user, so first make sure
 		// that nobody shares the port yet.
 		probe, err := bind(port, syscall.SO_REUSEADDR)
+		for left := releaseTimeout; left > 0 && errors.Is(err, syscall.EADDRINUSE); left -= releasePoll {
+			time.Sleep(releasePoll)
+			probe, err = bind(port, syscall.SO_REUSEADDR)
+		}
 		if err != nil {
 			return nil, portError(port, err)
 		}

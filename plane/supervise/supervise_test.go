@@ -315,3 +315,16 @@ func TestBoundChildrenDie(t *testing.T) {
 	_ = syscall.Kill(pid, syscall.SIGKILL)
 	t.Error("the child outlives its parent")
 }
+
+func TestReserveWaitsForAPortThatIsBeingReleased(t *testing.T) {
+	old, err := reserve(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	time.AfterFunc(2*releasePoll, old.release)
+	r, err := reserve(old.port)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.release()
+}
