@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/armature-go/armature/cluster"
+	"github.com/armature-go/armature/condition"
 )
 
 // hooks talk to the nodes of one cluster.
@@ -37,23 +38,30 @@ func (h *hooks) checkWorkers(ctx context.Context, scope *cluster.Scope[config]) 
 	if err != nil && !errors.Is(err, errNoWorkers) {
 		return ignoreLogin(err)
 	}
-	wanted := 0
-	for _, g := range h.cluster.Groups[workers] {
-		if !g.Stopped {
-			wanted += int(g.Replicas)
-		}
-	}
+	wanted := h.countWantedWorkers()
 	if scope.Status = len(active); len(active) < wanted {
 		return fmt.Errorf("%d of %d workers have joined the coordinator", len(active), wanted)
 	}
 	return nil
 }
 
+func (h *hooks) countWantedWorkers() (n int) {
+	for _, g := range h.cluster.Groups[workers] {
+		if !g.Stopped {
+			n += int(g.Replicas)
+		}
+	}
+	return n
+}
+
 // checkCatalogs asks the coordinator which catalogs it has loaded.
 func (h *hooks) checkCatalogs(ctx context.Context, scope *cluster.Scope[config]) error {
 	loaded, err := h.newClient(coordinatorURL(h.cluster)).Query(ctx, "select catalog_name from system.metadata.catalogs where catalog_name <> 'system'")
-	if errors.Is(err, errNoWorkers) { // the other check knows whether that is wanted
-		return nil
+	if errors.Is(err, errNoWorkers) {
+		if h.countWantedWorkers() == 0 {
+			return nil
+		}
+		return &condition.WaitError{Message: "waiting for a worker"}
 	}
 	if err != nil {
 		return ignoreLogin(err)
