@@ -78,10 +78,7 @@ func (a *Applier) ApplyStatus(ctx context.Context, owner object.Object, status m
 	}
 	switch {
 	case apierrors.IsNotFound(err):
-		if found, _ := a.readOwner(ctx, key); found.UID != "" && found.UID == owner.GetUID() {
-			return nil, fmt.Errorf("%s has no status subresource; add it to the CustomResourceDefinition: %w", key.GVK.Kind, err)
-		}
-		return nil, nil //nolint:nilnil // the owner is gone, and its status with it
+		return nil, a.checkOwnerIsGone(ctx, owner, key)
 	case apierrors.IsConflict(err):
 		return nil, condition.NewWait(key.Short()+" changed meanwhile", conflictRetry)
 	case isUnreadable(err):
@@ -292,4 +289,13 @@ func isJSONTree(value any) bool {
 	default:
 		return false
 	}
+}
+
+// checkOwnerIsGone returns an error if the owner still exists although its status was not found.
+func (a *Applier) checkOwnerIsGone(ctx context.Context, owner object.Object, key object.Key) error {
+	live, _ := a.readOwner(ctx, key) // a deleted namespace takes the permission along
+	if live.UID == "" || live.UID != owner.GetUID() {
+		return nil
+	}
+	return fmt.Errorf("%s has no status subresource; add it to the CustomResourceDefinition", key.GVK.Kind)
 }
