@@ -30,9 +30,9 @@ type conditionRule struct {
 	reason, message string
 }
 
-// rules returns the table of conditions. Of each type the first row that applies decides; a type
+// conditionRules returns the table of conditions. Of each type the first row that applies decides; a type
 // without one is left out. Available, Progressing and Degraded never follow from each other.
-func (o *observation) rules() []conditionRule {
+func (o *observation) conditionRules() []conditionRule {
 	const yes, no, unknown = metav1.ConditionTrue, metav1.ConditionFalse, metav1.ConditionUnknown
 	failedChecks, pendingChecks := o.describeHealthChecks(condition.OperationFailing), o.describeHealthChecks(condition.OperationPending)
 	hasChecks := len(o.healthChecks) > 0 || o.hadCondition(serviceHealthyCondition)
@@ -91,7 +91,7 @@ func (o *observation) rules() []conditionRule {
 
 func (o *observation) conditions() []metav1.Condition {
 	var all []metav1.Condition
-	for _, r := range o.rules() {
+	for _, r := range o.conditionRules() {
 		if _, decided := condition.Find(all, r.conditionType); r.applies && !decided {
 			all = append(all, metav1.Condition{Type: r.conditionType, Status: r.status, Reason: r.reason, Message: r.message})
 		}

@@ -51,7 +51,7 @@ func (g *groupBuilder[T, C]) foldConfig() error {
 	}
 	config, trace, err := g.folder.Fold(layers...)
 	if err != nil {
-		return asInvalid(err)
+		return toInvalidError(err)
 	}
 	common := config.Common()
 	g.group.Config, g.config, g.trace = config, *common.DeepCopy(), prefixTrace("config", trace)
@@ -97,13 +97,13 @@ func decodeAffinity(layer string, raw *runtime.RawExtension) (*corev1.Affinity, 
 	if len(rawJSON(raw)) > 0 {
 		if strict, err := kjson.UnmarshalStrict(raw.Raw, affinity); err != nil || len(strict) > 0 {
 			_, _, precise := merge.Patch(&corev1.Affinity{}, merge.RawLayer{Name: layer + ".affinity", JSON: raw.Raw})
-			return nil, cmp.Or[error](asInvalid(precise), &condition.InvalidError{Field: layer + ".affinity", Problem: errors.Join(append(strict, err)...).Error()})
+			return nil, cmp.Or[error](toInvalidError(precise), &condition.InvalidError{Field: layer + ".affinity", Problem: errors.Join(append(strict, err)...).Error()})
 		}
 	}
 	if len(affinityMembers(affinity)) == 0 {
 		affinity = nil
 	} else if e := pod.Validate(&corev1.PodTemplateSpec{Spec: corev1.PodSpec{Affinity: affinity}}); e != nil {
-		return nil, asInvalid(&merge.Error{Layer: layer, Path: e.Path[1:], Problem: e.Problem})
+		return nil, toInvalidError(&merge.Error{Layer: layer, Path: e.Path[1:], Problem: e.Problem})
 	}
 	return affinity, nil
 }
@@ -176,8 +176,8 @@ func prefixTrace(source string, trace merge.Trace) merge.Trace {
 	return trace
 }
 
-// asInvalid turns the refusal of a layer into an error about a field of the custom resource.
-func asInvalid(err error) error {
+// toInvalidError turns the refusal of a layer into an error about a field of the custom resource.
+func toInvalidError(err error) error {
 	if e, ok := errors.AsType[*merge.Error](err); ok {
 		return &condition.InvalidError{Field: strings.TrimSuffix(e.Layer+"."+merge.FormatPath(e.Path), "."), Problem: e.Problem}
 	}

@@ -75,7 +75,7 @@ func (g *groupBuilder[T, C]) derive() (err error) {
 	}
 	// A product that needs a fact always waits at admission, which must not hide a misspelling.
 	_, _, patchErr := pod.Base{Main: g.mainName()}.Patch(collectPodOverrides(g.overrides)...)
-	return cmp.Or(asInvalid(patchErr), err)
+	return cmp.Or(toInvalidError(patchErr), err)
 }
 
 func (g *groupBuilder[T, C]) addExtras() error {
@@ -106,7 +106,7 @@ func (g *groupBuilder[T, C]) addFiles() error {
 	var traces merge.Trace
 	for _, path := range g.files {
 		text, trace, fileErr := configfile.Render(files[path], overrides[path]...)
-		texts[path], traces, err = text, append(traces, prefixTrace(path, trace)...), errors.Join(err, asInvalid(fileErr))
+		texts[path], traces, err = text, append(traces, prefixTrace(path, trace)...), errors.Join(err, toInvalidError(fileErr))
 	}
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (g *groupBuilder[T, C]) addFiles() error {
 		refusal.Layer = overrides[refusal.File][len(overrides[refusal.File])-1].Layer
 	}
 	if err != nil {
-		return asInvalid(err)
+		return toInvalidError(err)
 	}
 	return g.addFileObjects(files, data, items, traces)
 }

@@ -185,7 +185,7 @@ func (b *builder[T, C]) overrideObject(key object.Key, obj object.Object, check 
 		obj.GetObjectKind().SetGroupVersionKind(key.GVK)
 		result, trace, err := merge.PatchObject(obj, o.RawLayer)
 		if err != nil {
-			return nil, nil, asInvalid(err)
+			return nil, nil, toInvalidError(err)
 		}
 		patched, _ := result.(object.Object) // of the same type
 		problem := cmp.Or(b.product.AllowedOverrides.Check(key.GVK.Kind, obj, patched), validateObject(patched))
@@ -197,7 +197,7 @@ func (b *builder[T, C]) overrideObject(key object.Key, obj object.Object, check 
 		}
 		if problem != nil {
 			problem.Layer = o.Name
-			return nil, nil, asInvalid(problem)
+			return nil, nil, toInvalidError(problem)
 		}
 		obj, all = patched, append(all, prefixTrace("object", trace)...)
 	}

@@ -57,7 +57,7 @@ func (g *groupBuilder[T, C]) addWorkload() error {
 	}
 	template, podTrace, err := base.Override(collectPodOverrides(g.overrides)...)
 	if err != nil {
-		return asInvalid(err)
+		return toInvalidError(err)
 	}
 	spec.Template = *template
 	built := g.role.kind().Build(spec)

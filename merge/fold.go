@@ -68,7 +68,7 @@ func (f *folder) mergeValue(r *Rules, below, above any, path []string) any {
 	case r.Strategy == Deep && isObject:
 		return f.mergeObject(r, lowerFields, fields, path)
 	case r.Strategy == Deep || r.Strategy == Replace:
-		return f.setLeaf(below, f.cleanValue(r, above, path), path)
+		return f.setLeaf(below, f.copyWithoutNulls(r, above, path), path)
 	case !isList:
 		f.refuse(path, "must be a list")
 	case r.Strategy == Keyed:
@@ -84,8 +84,8 @@ func (f *folder) setLeaf(before, value any, path []string) any {
 	return value
 }
 
-// cleanValue copies a value without its null fields and directives, by laying it over nothing.
-func (f *folder) cleanValue(r *Rules, value any, path []string) any {
+// copyWithoutNulls copies a value without its null fields and directives, by laying it over nothing.
+func (f *folder) copyWithoutNulls(r *Rules, value any, path []string) any {
 	defer func(n int) { f.changes = f.changes[:n] }(len(f.changes)) // its parts are no leaves
 	switch value := value.(type) {
 	case map[string]any:
