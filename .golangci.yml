@@ -92,9 +92,9 @@ linters:
             - $all
           deny:
             - pkg: github.com/stretchr/testify
-              desc: plain testing and go-cmp; see docs/testing.md
+              desc: plain testing and go-cmp; see CONTRIBUTING.md
             - pkg: github.com/onsi
-              desc: plain testing and go-cmp; see docs/testing.md
+              desc: plain testing and go-cmp; see CONTRIBUTING.md
             - pkg: github.com/pkg/errors
               desc: use errors and fmt
         boundary: # the plane is reached as a process

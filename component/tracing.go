@@ -13,7 +13,7 @@ import (
 )
 
 // TracerName is the name of the tracer that opens the spans of a pass: one for each component and
-// each object, below the span of the context, if that is recorded. docs/tracing.md lists their
+// each object, below the span of the context, if that is recorded. docs/metrics.md lists their
 // attributes. They contain no sensitive data.
 const TracerName = "github.com/armature-go/armature"
 

@@ -17,17 +17,13 @@ var update = flag.Bool("update", false, "write what the tests got as what they w
 
 // The vocabulary is API: a changed word, weight or truth has to be seen in review.
 func TestVocabulary(t *testing.T) {
-	golden(t, "../docs/conditions.md", `# What a condition can say
-
-Every condition that Armature writes has one of these reasons. Its status follows from the reason and is True or
-False, never Unknown; True means "as it is meant to be". Where one condition speaks for many, the reason of the highest
-priority among those that are not True is taken. *Graded* reasons are replaced by a verdict (`+"`Down` or `Degraded`"+`) when the
-grace period is over; a *sticky* reason is kept until then, while the message moves on. A reason that is not in this
-table was written by somebody else.
-
-This file is made from the table in package condition: `+"`go test ./condition -update`"+`.
-
-`+markdown(newVocabulary(builtin...).sorted()))
+	const file, marker = "../docs/conditions.md", "<!-- The rest is generated: go test ./condition -update -->\n\n"
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	prose, _, _ := strings.Cut(string(page), marker)
+	golden(t, file, prose+marker+markdown(newVocabulary(builtin...).sorted()))
 }
 
 func golden(t *testing.T, file, got string) {

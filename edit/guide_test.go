@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
@@ -25,8 +24,7 @@ import (
 
 var row = regexp.MustCompile("(?m)^\\|[^|`]+\\| `(.+)` \\|$")
 
-// The lines of Go in the tables of docs/guides/mutations.md are those of the functions
-// below, so they compile.
+// The lines of Go in docs/guides/mutations.md are among the recipes below, so they compile.
 func TestEveryLineOfTheGuideIsHere(t *testing.T) {
 	page, err := os.ReadFile("../docs/guides/mutations.md")
 	if err != nil {
@@ -40,20 +38,20 @@ func TestEveryLineOfTheGuideIsHere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, functions, _ := strings.Cut(string(source), "\n// The tables of the guide.\n")
+	_, functions, _ := strings.Cut(string(source), "\n// Recipes, by kind.\n")
 	var compiled []string
 	for line := range strings.Lines(functions) {
 		if code, indented := strings.CutPrefix(line, "\t"); indented {
 			compiled = append(compiled, strings.TrimRight(code, "\n"))
 		}
 	}
-	if len(compiled) == 0 {
-		t.Fatal("found no lines of Go")
+	if len(written) == 0 {
+		t.Fatal("the guide has no lines of Go")
 	}
-	slices.Sort(written)
-	slices.Sort(compiled)
-	if diff := cmp.Diff(compiled, written); diff != "" {
-		t.Errorf("compiled (-) and in the guide (+):\n%s", diff)
+	for _, line := range written {
+		if !slices.Contains(compiled, line) {
+			t.Errorf("the guide has a line that is not among the recipes: %s", line)
+		}
 	}
 }
 
@@ -77,7 +75,7 @@ func TestEveryLineOfTheGuideRunsOnEmptyObjects(*testing.T) {
 	guideObjectsWithoutGoTypes(&unstructured.Unstructured{Object: map[string]any{}})
 }
 
-// The tables of the guide.
+// Recipes, by kind.
 
 func guideLabelsAndAnnotations(d *appsv1.Deployment) {
 	edit.Put(&d.Labels, "team", "shop")

@@ -2,6 +2,7 @@ package kind_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -79,50 +80,20 @@ func TestBuiltin(t *testing.T) {
 
 // TestDocumentation writes down what the table says, for users.
 func TestDocumentation(t *testing.T) {
+	const file, marker = "../docs/kinds.md", "<!-- The rest is generated: go test ./kind -update -->\n\n"
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	prose, _, _ := strings.Cut(string(page), marker)
 	var b strings.Builder
-	b.WriteString(`# The kinds that Armature knows
-
-How an operator judges its objects, and what becomes of them while it is suspended. What an object is not yet, or never
-will be, is told by the reasons in [conditions.md](conditions.md): a workload that reports a failure is ` + "`Failing`" + `, and so on
-for the other categories. An object whose status is about an older generation is never called ready.
-
-A kind that is not listed is judged by what its objects say about themselves. One is ready when
-` + kind.Builtin().Find(schema.GroupVersionKind{}).Means + `.
-Where ` + "`Stalled`" + ` is True, the object is ` + "`Failing`" + `. An object without these conditions fails if it reports a refusal:
-
-- ` + "`applied: false`" + `, or a ` + "`phase`" + ` such as ` + "`Failed`" + ` or ` + "`Error`" + `;
-- ` + "`Accepted`" + `, ` + "`Programmed`" + ` or ` + "`ResolvedRefs`" + ` that is False, in its own conditions or in those for a parent or an ancestor.
-  While one of them is pending or about an older generation, the object is not ready yet.
-
-An object that says none of this is ready as soon as it exists. A kind that is not listed takes no part in
-suspension. An operator adds rows of its own, or replaces these, with ` + "`kind.Table.With`" + `.
-
-| what suspension does | |
-|---|---|
-| keep | the object stays as it is |
-| scale | it stays, without pods |
-| pause | it stays, and starts nothing more |
-| delete | it is deleted once it is suspended, and created again on resumption |
-| | it takes no part: it stays, unchanged |
-
-What is ` + "`Suspended`" + ` has no pods any more, those included that were told to end. A DaemonSet and a Job, which are deleted, go after
-their pods. Some pods that are ending cannot be seen, because nobody counts them:
-
-- those of a ReplicationController;
-- those of a Deployment or ReplicaSet where the cluster's administrator has switched off the feature gate
-  ` + "`DeploymentReplicaSetTerminatingReplicas`" + `, which is on since Kubernetes 1.35, and those of old ReplicaSets that a
-  Deployment has deleted for its ` + "`revisionHistoryLimit`" + `;
-- those of a run that a CronJob has replaced by the next one.
-
-This file is made from the table in package kind: ` + "`go test ./kind -update`" + `.
-
-| kind | group and version | scope | category | ready when | suspension |
+	b.WriteString(`| kind | group and version | scope | category | ready when | suspension |
 |---|---|---|---|---|---|
 `)
 	for _, k := range kind.Builtin().Kinds() {
 		fmt.Fprintf(&b, "| %s | `%s` | %s | %s | %s | %s |\n", k.GVK.Kind, k.GVK.GroupVersion(), k.Scope, k.Category, k.Means, k.Suspend.How)
 	}
-	armaturetest.Golden(t, "../docs/kinds.md", b.String())
+	armaturetest.Golden(t, file, prose+marker+b.String())
 }
 
 // What a row needs follows from its category and from how it is suspended.

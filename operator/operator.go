@@ -44,7 +44,7 @@ type Options struct {
 	Webhooks    []Webhook            // admission and conversion for kinds in CRDs; served only with [Settings.Webhooks]
 	Kinds       []kind.Kind          // kinds that the library does not know, or that this operator judges differently; see [kind.Table.With]
 	CRDs        []fs.FS              // the operator's CustomResourceDefinitions as YAML files: crds prints them, commands validate files against them, and run compares them with those in the cluster
-	Traces      trace.TracerProvider // records a span for each pass, its components and their objects, as docs/tracing.md says; nil means none
+	Traces      trace.TracerProvider // records a span for each pass, its components and their objects, as docs/metrics.md says; nil means none
 
 	// Chart has files for the Helm chart that the command chart writes, at their paths in the chart,
 	// such as templates/server.yaml. Its values.yaml is appended to the chart's. Nil means none.

@@ -117,14 +117,12 @@ func TestSeveritiesAreWords(t *testing.T) {
 
 // Codes are API: a changed word has to be seen in review.
 func TestCodesAreDocumented(t *testing.T) {
-	sample, err := os.ReadFile("testdata/views/problems.json")
+	const file, marker = "../docs/problems.md", "<!-- The rest is generated: go test ./schema -update -->\n\n"
+	page, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, first, _ := strings.Cut(string(sample), "\"problems\": [\n")
-	_, first, _ = strings.Cut(first, "    {\n")
-	_, first, _ = strings.Cut(first, "    {\n")
-	first, _, _ = strings.Cut(first, "    },\n")
+	prose, _, _ := strings.Cut(string(page), marker)
 	var b strings.Builder
 	b.WriteString("| code | meaning |\n|---|---|\n")
 	seen := map[schema.Code]bool{}
@@ -135,53 +133,8 @@ func TestCodesAreDocumented(t *testing.T) {
 		}
 		seen[row.Code] = true
 	}
-	armaturetest.Golden(t, "../docs/problems.md", fmt.Sprintf(problemsPage, first, b.String()))
+	armaturetest.Golden(t, file, prose+marker+b.String())
 }
-
-const problemsPage = "# What can be wrong with a file\n" + `
-Everything that Armature finds in a file is a problem with a code. Codes stay: one is added, never renamed, and what it
-covers grows no wider, so that they can be counted and silenced. All problems of all files of a run are reported, in the
-order of file, line and column.
-
-With ` + "`-o text`" + ` each begins with ` + "`file:line:column: path: message (code)`" + `; warnings and notes say so before the path. With ` + "`-o sarif`" + ` they are
-a log in SARIF 2.1.0, with a code as the id of a rule. With ` + "`-o json`" + ` they are an object of ` + "`apiVersion: armature.dev/v1alpha1`" + ` and
-` + "`kind: Report`" + ` whose ` + "`problems`" + ` look like this one:
-
-<!-- from schema/testdata/views/problems.json -->
-` + "```json" + `
-%s` + "```" + `
-
-- ` + "`severity`" + ` is ` + "`error`" + `, ` + "`warning`" + ` or ` + "`note`" + `. Nothing comes of a file with an error; a note is what somebody asked to be told.
-- ` + "`line`" + ` and ` + "`column`" + ` count from 1, columns in characters; ` + "`document`" + ` counts the documents of the file from 0, and is left out
-  for the first. What is not known is left out.
-- ` + "`path`" + ` leads to the value in its document, in the way the API server writes it. Where a field is missing, it is the path that
-  the field would have, and line and column are those of what it is missing in.
-- ` + "`hint`" + ` says what to do, if that is known; ` + "`origin`" + ` what the value was made from, if the author did not write it.
-
-Fields may be added.
-
-## Input and limits
-
-A file is YAML or JSON, in UTF-8, or in UTF-16 with a byte order mark. Values mean what they mean to kubectl: without quotes,
-on and no are booleans and 1.10 is a number. Armature renders no templates and substitutes no variables; if it refuses a value
-that looks like a placeholder, the hint says so.
-
-| what | limit |
-|---|---|
-| a file | none |
-| a document, or an item of a List | 3 MiB, the API server's limit for a request |
-| nesting of objects and lists | 500 levels |
-| text that aliases repeat in a document | 4 MiB |
-| problems that one check reports for a document | 1,000 |
-
-A List over 3 MiB needs the layout that kubectl get writes, in YAML or indented JSON. Armature reads each of its items as a
-document: paths begin at the item, and an alias cannot refer to another item.
-
-## Codes
-
-This file is made from the table in package schema: ` + "`go test ./schema -update`" + `.
-
-%s`
 
 func TestOnlyErrorsAreAnError(t *testing.T) {
 	problems := schema.Problems{

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -21,17 +22,13 @@ import (
 
 // docs/metrics.md is generated from the metrics: `go test ./internal/metrics -update`.
 func TestMetricsAreDocumented(t *testing.T) {
+	const file, marker = "../../docs/metrics.md", "<!-- The rest is generated: go test ./internal/metrics -update -->\n\n"
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	prose, _, _ := strings.Cut(string(page), marker)
 	var b strings.Builder
-	b.WriteString(`# Metrics
-
-What every operator exports at the address of --metrics, in the format of Prometheus. Names and labels are API: they
-change only with an entry in the changelog. The label controller is the name of the operator and owner_kind the kind of
-custom resource that one of its controllers is for.
-
-The series of a custom resource go with it, and with the instance that looks at it: after a change of leader only the new
-one has any. This file is made from the code: ` + "`go test ./internal/metrics -update`" + `.
-
-`)
 	for _, kind := range []struct {
 		name string
 		all  []Series
@@ -40,16 +37,13 @@ one has any. This file is made from the code: ` + "`go test ./internal/metrics -
 		{"Histograms", []Series{Duration}},
 		{"Gauges", []Series{Condition, Since, Reason, Blocked, Grace, Paused, PodProblem, Contested, PermissionMissing}},
 	} {
-		fmt.Fprintf(&b, "## %s\n\n| name | labels | meaning |\n|---|---|---|\n", kind.name)
+		fmt.Fprintf(&b, "### %s\n\n| name | labels | meaning |\n|---|---|---|\n", kind.name)
 		for _, s := range kind.all {
 			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.Name, strings.Join(s.Labels, ", "), s.Help)
 		}
 		b.WriteString("\n")
 	}
-	b.WriteString(`Beside these there are those of controller-runtime, of which the most useful are
-` + "`controller_runtime_reconcile_total`, `controller_runtime_reconcile_time_seconds` and `workqueue_depth`" + `.
-`)
-	armaturetest.Golden(t, "../../docs/metrics.md", b.String())
+	armaturetest.Golden(t, file, prose+marker+strings.TrimSuffix(b.String(), "\n"))
 }
 
 // The metrics of a component follow its condition, and no old series stays.
