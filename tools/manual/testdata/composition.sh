@@ -1,0 +1,1 @@
+cp cmd/armature/command/testdata/build/shop/app.yaml shop.yaml
