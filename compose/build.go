@@ -89,16 +89,17 @@ func (r *Registry) Build(ctx context.Context, apps []*Application, o Options) ([
 		complete = complete && !builds[i].incomplete
 		for _, p := range builds[i].problems {
 			if p.Code == schema.SchemaUnavailable {
-				if unknown[p.Message] {
+				if unknown[p.Severity.String()+p.Message] {
 					continue
 				}
-				unknown[p.Message] = true
+				unknown[p.Severity.String()+p.Message] = true
 			}
 			problems = append(problems, p)
 		}
 	}
 	objects := r.newObjectGraph(results, o)
 	problems = append(problems, objects.checkConflicts()...)
+	problems = append(problems, objects.checkClaims()...)
 	objects.removeScaledReplicas()
 	problems = append(problems, objects.checkReferencedImages(o)...)
 	if complete { // otherwise something is missing that has been reported
@@ -188,6 +189,7 @@ func (b *build) run(ctx context.Context) {
 		b.result.Components = append(b.result.Components, b.buildComponent(ctx, handler, c))
 	}
 	b.orderComponents(lowered)
+	b.synthesize(ctx, lowered)
 }
 
 // checkTraitTypes checks the types of the authored traits against the policy.
@@ -231,7 +233,7 @@ func (b *build) buildComponent(ctx context.Context, handler Handler, c Component
 	faults = append(faults, wrong...)
 	properties, _ := value.(map[string]any)
 	objects, problems := handler.Draft(Input{
-		Component: c, Properties: properties, Faults: faults, Namespace: b.namespace, Scope: b.scope,
+		Component: c, Properties: properties, Faults: faults, Namespace: b.namespace, Scope: b.scope, Defaults: b.defaultsFor,
 		Name: func(kind string) string { return b.options.objectName(c.Name, kind) },
 	})
 	b.incomplete = b.incomplete || len(objects) == 0
@@ -241,7 +243,7 @@ func (b *build) buildComponent(ctx context.Context, handler Handler, c Component
 		o.Origin = c.Origin
 		b.setDefaults(o)
 	}
-	added, broken := b.applyTraits(c, objects)
+	added, broken := b.applyTraits(ctx, c, objects)
 	for _, o := range added {
 		b.setDefaults(o)
 	}
@@ -283,6 +285,14 @@ func (b *build) policyFor(o *Object) *policy.Policy {
 	return b.options.Policy.For(namespace, kind)
 }
 
+// defaultsFor returns the defaults of the policy for a kind in the namespace of the build.
+func (b *build) defaultsFor(kind runtimeschema.GroupKind) policy.Defaults {
+	if p := b.options.Policy.For(b.namespace, kind); p != nil {
+		return p.Defaults
+	}
+	return policy.Defaults{}
+}
+
 // setDefaults sets the defaults of the policy.
 func (b *build) setDefaults(o *Object) {
 	for _, a := range b.policyFor(o).SetDefaults(o.Tree, b.registry.policyRow(o.GVK().GroupKind()), o.Authored) {
@@ -291,7 +301,7 @@ func (b *build) setDefaults(o *Object) {
 }
 
 // applyTraits applies the traits of a component in order, and returns the objects that they add.
-func (b *build) applyTraits(c Component, objects []*Object) (added []*Object, problems schema.Problems) {
+func (b *build) applyTraits(ctx context.Context, c Component, objects []*Object) (added []*Object, problems schema.Problems) {
 	for _, t := range c.Traits {
 		handler := b.registry.traits[t.Type]
 		if defined := b.registry.capabilities[t.Type]; handler == nil && defined != nil {
@@ -315,7 +325,10 @@ func (b *build) applyTraits(c Component, objects []*Object) (added []*Object, pr
 			continue
 		}
 		checked, _ := value.(map[string]any)
-		more, broken := handler.Apply(TraitInput{Trait: t, Properties: checked, Component: c, Objects: objects, Namespace: b.namespace})
+		more, broken := handler.Apply(TraitInput{
+			Trait: t, Properties: checked, Component: c, Objects: objects, Added: added, Namespace: b.namespace,
+			Defaults: b.defaultsFor, Pods: func() []Pods { return b.findPods(ctx, c.Name, objects) },
+		})
 		problems = append(problems, t.Origin.locatePropertyProblems(broken)...)
 		for _, o := range more {
 			o.Origin = t.Origin
@@ -402,7 +415,12 @@ func (b *build) checkObject(ctx context.Context, o *Object) schema.Problems {
 		severity = schema.SeverityError
 		problems = append(problems, row.Notes(o.Tree)...)
 	}
-	lints := slices.DeleteFunc(b.registry.kinds[gvk.GroupKind()].lint(o.Tree, severity), func(l schema.Problem) bool {
+	for _, l := range runLints(o.Lints, o.Tree, schema.ValueInvalid, schema.SeverityError) {
+		if !slices.ContainsFunc(problems, func(p schema.Problem) bool { return isNear(l, p) }) {
+			problems = append(problems, l)
+		}
+	}
+	lints := slices.DeleteFunc(runLints(b.registry.kinds[gvk.GroupKind()].Lints, o.Tree, schema.OperatorRefuses, severity), func(l schema.Problem) bool {
 		return slices.ContainsFunc(problems, func(p schema.Problem) bool { return isNear(l, p) })
 	})
 	return o.locateProblems(append(problems, lints...))
@@ -434,7 +452,7 @@ func (b *build) checkDefinition(ctx context.Context, o *Object, gvk runtimeschem
 		Message: fmt.Sprintf("there is no definition of %s %s, so its values are not checked", gvk.GroupVersion(), gvk.Kind),
 		Hint:    "give its CustomResourceDefinition with --crds",
 	}
-	if b.options.RequireDefinitions {
+	if b.options.RequireDefinitions || o.NeedsDefinition {
 		p.Severity = schema.SeverityError
 	}
 	return append(metadata, p)

@@ -70,6 +70,25 @@ func (r objectGraph) checkConflicts() schema.Problems {
 	return problems
 }
 
+// checkClaims reports objects that claim the same thing. Call it after checkConflicts.
+func (r objectGraph) checkClaims() schema.Problems {
+	var problems schema.Problems
+	owners := map[string]*Object{}
+	for _, obj := range r.all {
+		for _, claim := range obj.Claims {
+			if first := owners[claim.What]; first == nil {
+				owners[claim.What] = obj
+			} else if r.objects[obj.identity()] == obj { // a duplicate has been reported
+				problems = append(problems, obj.locateProblems(schema.Problems{{
+					Code: schema.ObjectClaim, Path: claim.At, Hint: claim.Hint,
+					Message: fmt.Sprintf("%s already has %s", first.describeOrigin(), claim.What),
+				}})...)
+			}
+		}
+	}
+	return problems
+}
+
 // removeScaledReplicas removes default replica counts from objects that an autoscaler of the build
 // scales: each apply would overrule it. Call it after checkConflicts.
 func (r objectGraph) removeScaledReplicas() {
@@ -132,7 +151,7 @@ func (o *Object) describeOrigin() string {
 // uniqueValues returns the unique constraints of the object's kind with its values filled in. It
 // leaves out those with a value that the object does not have.
 func (r *Registry) uniqueValues(o *Object) []string {
-	var all []string
+	all := slices.Clone(o.Unique)
 	for _, c := range r.kinds[o.GVK().GroupKind()].constraints {
 		if text, ok := c.format(o.Tree); ok && !slices.Contains(all, text) {
 			all = append(all, text)
@@ -207,9 +226,9 @@ func (r objectGraph) withSuggestion(hint string, target identity) string {
 func (r *Registry) endpointsOf(o *Object) []Endpoint {
 	access := r.kinds[o.GVK().GroupKind()].Endpoint
 	if access == nil {
-		return nil
+		return o.Endpoints
 	}
-	return []Endpoint{{Selector: map[string]string{access.Label: o.Name()}, Ports: slices.Clone(access.Ports)}}
+	return append([]Endpoint{{Selector: map[string]string{access.Label: o.Name()}, Ports: slices.Clone(access.Ports)}}, o.Endpoints...)
 }
 
 // field is a value in an object, with the object that holds it.

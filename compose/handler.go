@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"github.com/armature-go/armature/compose/policy"
 	"github.com/armature-go/armature/schema"
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -39,6 +40,8 @@ type Input struct {
 	Namespace  string                                   // of the build
 	Scope      func(kind runtimeschema.GroupKind) Scope // of a kind, empty if nobody knows it
 	Name       func(kind string) string                 // the name for an object of a kind that says no other
+
+	Defaults func(kind runtimeschema.GroupKind) policy.Defaults // of the policy, for objects of a kind
 }
 
 // TraitHandler applies one type of traits.
@@ -63,6 +66,10 @@ type TraitInput struct {
 	Component  Component
 	Objects    []*Object // of the component, after the policy's defaults
 	Namespace  string
+
+	Added    []*Object                                          // by the traits before this one
+	Pods     func() []Pods                                      // that Objects run
+	Defaults func(kind runtimeschema.GroupKind) policy.Defaults // of the policy, for objects of a kind
 }
 
 // EntryHandler applies one type of policy entries.

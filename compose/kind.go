@@ -85,12 +85,12 @@ type Lint struct {
 	Find      func(object map[string]any) []schema.Path // returns the paths of refused values, and changes nothing
 }
 
-// lint reports what the operator of an object will refuse.
-func (k Kind) lint(tree map[string]any, severity schema.Severity) schema.Problems {
+// runLints reports what the lints find in an object.
+func runLints(lints []Lint, tree map[string]any, code schema.Code, severity schema.Severity) schema.Problems {
 	var problems schema.Problems
-	for _, l := range k.Lints {
+	for _, l := range lints {
 		for _, at := range l.Find(tree) {
-			problems = append(problems, schema.Problem{Code: schema.OperatorRefuses, Severity: severity, Path: at, Message: l.Why, Hint: l.Hint})
+			problems = append(problems, schema.Problem{Code: code, Severity: severity, Path: at, Message: l.Why, Hint: l.Hint})
 		}
 	}
 	return problems
@@ -120,6 +120,15 @@ type Reference struct {
 type Access struct {
 	Label string // whose value is the name of the object
 	Ports []int32
+
+	Container string   // the main container, which the operator adds to the pod template
+	Metrics   string   // the name of the port that serves metrics
+	Services  []string // suffixes to the object's name: the Services that the operator creates for Ports
+	Secrets   []string // suffixes to the object's name: the Secrets that clients connect with
+
+	// Flows returns the connections that the pods need; it may be nil. Find returns another object of
+	// the application in the same namespace, or nil.
+	Flows func(this map[string]any, find func(kind runtimeschema.GroupKind, name string) map[string]any) []Flow
 }
 
 // placeholder stands for a value of the object in a unique constraint.

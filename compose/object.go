@@ -23,31 +23,60 @@ type Object struct {
 	Inline    *Inline        // the text that it was read from, if it was
 	Origin    Origin         // set by the build
 
+	Endpoints       []Endpoint // that it declares, besides the one of its kind
+	Flows           []Flow     // connections that it needs, besides those of its kind
+	Claims          []Claim    // what no other object of the build may claim
+	Unique          []string   // like Kind.Unique, without placeholders
+	Lints           []Lint     // what the API server refuses in it; checked after traits, as errors
+	NeedsDefinition bool       // a build without the definition of its kind fails
+
 	applied []Default // by the policy and by traits
 }
 
+// Claim is something that only one object of all namespaces can have, such as a path of a host.
+type Claim struct {
+	What string      // in words, which are compared
+	At   schema.Path // in the object
+	Hint string
+}
+
 // Set sets a value that the author has not written, and remembers who did, for messages about it.
-// It creates the objects around the value. If something else than an object is in the way it does
-// nothing, since whoever checks the object reports that.
+// It creates the objects and lists around the value; the index after the last item appends one. If
+// something else is in the way it does nothing, since whoever checks the object reports that.
 func (o *Object) Set(p schema.Path, value any, by string) {
-	tree := o.Tree
-	for i, step := range p {
-		if i == len(p)-1 {
-			tree[step.Key] = value
-			o.applied = append(o.applied, Default{policy.Applied{Path: p, Value: value}, by})
-			return
-		}
-		next, there := tree[step.Key]
-		if !there {
-			next = map[string]any{}
-			tree[step.Key] = next
-		}
-		m, ok := next.(map[string]any)
-		if !ok {
-			return
-		}
-		tree = m
+	if _, ok := withValue(o.Tree, p, value); ok && len(p) > 0 {
+		o.applied = append(o.applied, Default{policy.Applied{Path: p, Value: value}, by})
 	}
+}
+
+// withValue sets a value below a node, which may be absent, and returns the node.
+func withValue(node any, p schema.Path, value any) (_ any, ok bool) {
+	if len(p) == 0 {
+		return value, true
+	}
+	if step := p[0]; step.Item {
+		items, isList := node.([]any)
+		if !isList && node != nil || step.Index > len(items) {
+			return node, false
+		}
+		if step.Index == len(items) {
+			items = append(items, nil)
+		}
+		items[step.Index], ok = withValue(items[step.Index], p[1:], value)
+		return items, ok
+	}
+	if node == nil {
+		node = map[string]any{}
+	}
+	fields, ok := node.(map[string]any)
+	if !ok {
+		return node, false
+	}
+	inner, ok := withValue(fields[p[0].Key], p[1:], value)
+	if ok {
+		fields[p[0].Key] = inner
+	}
+	return fields, ok
 }
 
 // removeDefault removes a default.

@@ -8,7 +8,7 @@ import (
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/armature-go/armature/compose"
-	"github.com/armature-go/armature/kinds/internal/lint"
+	"github.com/armature-go/armature/compose/lint"
 )
 
 // Extension returns the kinds of cert-manager with their lints. It has no component types.

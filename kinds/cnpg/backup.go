@@ -10,8 +10,8 @@ import (
 	"github.com/cloudnative-pg/barman-cloud/pkg/api/webhooks"
 
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/kinds/internal/barman"
-	"github.com/armature-go/armature/kinds/internal/lint"
 )
 
 // BackupExtension returns the kinds Backup and ScheduledBackup, which have lints but no component

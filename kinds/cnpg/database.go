@@ -2,8 +2,8 @@ package cnpg
 
 import (
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/kinds"
-	"github.com/armature-go/armature/kinds/internal/lint"
 	"github.com/armature-go/armature/schema"
 )
 

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/armature-go/armature/compose"
-	"github.com/armature-go/armature/kinds/internal/lint"
+	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/schema"
 )
 

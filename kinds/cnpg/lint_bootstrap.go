@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/armature-go/armature/compose"
-	"github.com/armature-go/armature/kinds/internal/lint"
+	"github.com/armature-go/armature/compose/lint"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/armature-go/armature/compose"
-	"github.com/armature-go/armature/kinds/internal/lint"
+	"github.com/armature-go/armature/compose/lint"
 )
 
 // reservedParameters cannot be set at all.

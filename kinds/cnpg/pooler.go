@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/compose/policy"
 	"github.com/armature-go/armature/kinds"
-	"github.com/armature-go/armature/kinds/internal/lint"
 	"github.com/armature-go/armature/schema"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/kinds/cnpg"
 	"github.com/armature-go/armature/kinds/internal/barman"
-	"github.com/armature-go/armature/kinds/internal/lint"
 	"github.com/armature-go/armature/schema"
 )
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/armature-go/armature/object"
@@ -185,6 +186,17 @@ func (d *definition) served() []string {
 func (s *Set) HasField(ctx context.Context, gvk runtimeschema.GroupVersionKind, path schema.Path) bool {
 	v, problem := s.find(gvk)
 	return problem == nil && len(v.prepare(ctx)) == 0 && schemaAt(v.schema, path) != nil
+}
+
+// Scale returns the paths of the scale subresource of a kind, such as .spec.replicas. Each is empty
+// if the definition does not have it.
+func (s *Set) Scale(gvk runtimeschema.GroupVersionKind) (replicas, selector string) {
+	v, problem := s.find(gvk)
+	if problem != nil || v.spec.Subresources == nil || v.spec.Subresources.Scale == nil {
+		return "", ""
+	}
+	scale := v.spec.Subresources.Scale
+	return scale.SpecReplicasPath, ptr.Deref(scale.LabelSelectorPath, "")
 }
 
 // find returns the version that serves a kind, or a problem. A kind without any definition has a

@@ -14,6 +14,7 @@ import (
 	"github.com/armature-go/armature/compose"
 	"github.com/armature-go/armature/compose/delivery"
 	"github.com/armature-go/armature/compose/raw"
+	"github.com/armature-go/armature/compose/workload"
 	"github.com/armature-go/armature/kinds"
 	"github.com/armature-go/armature/kinds/certmanager"
 	"github.com/armature-go/armature/kinds/cnpg"
@@ -48,7 +49,7 @@ func (r Result) DeletionOrder() []*compose.Object {
 
 // Extensions returns all component types of the program.
 func Extensions() []compose.Extension {
-	return []compose.Extension{raw.Extension(), delivery.Extension(), cnpg.Extension(), cnpg.BackupExtension(), postgresql.Extension(), certmanager.Extension()}
+	return []compose.Extension{raw.Extension(), delivery.Extension(), cnpg.Extension(), cnpg.BackupExtension(), postgresql.Extension(), certmanager.Extension(), workload.Extension()}
 }
 
 // Registry returns the registry of all component types of the program.

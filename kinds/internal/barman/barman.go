@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/armature-go/armature/kinds/internal/lint"
+	"github.com/armature-go/armature/compose/lint"
 )
 
 // The problem of a cluster whose source and archive have the same [Location].

@@ -1,4 +1,4 @@
-// Package lint writes what an operator refuses as rows of a table.
+// Package lint writes what an operator or the API server refuses as rows of a table.
 package lint
 
 import (
@@ -59,6 +59,56 @@ func Duration(pattern string) compose.Lint {
 		_, err := time.ParseDuration(v.Text())
 		return err != nil
 	})
+}
+
+// Required returns a lint that reports the selected fields if they are absent or empty.
+func Required(pattern string) compose.Lint {
+	return Rule(pattern+"?", "this field is required and cannot be empty", "give it a value", func(v Value) bool { return v.Text() == "" && v.Len() == 0 })
+}
+
+// Enum returns a lint for fields that take only the given values.
+func Enum(pattern string, allowed ...string) compose.Lint {
+	return Rule(pattern, "the field does not take this value", "write one of "+strings.Join(allowed, ", "), NoneOf(allowed...))
+}
+
+// Range returns a lint for integers outside of the bounds. It ignores values of other types.
+func Range(pattern string, low, high int) compose.Lint {
+	return Rule(pattern, "the number is out of range", fmt.Sprintf("write a number from %d to %d", low, high),
+		func(v Value) bool { return v.Int(low) < low || v.Int(low) > high })
+}
+
+// ExactlyOne returns a lint for objects that need exactly one of the fields.
+func ExactlyOne(pattern string, fields ...string) compose.Lint {
+	alternatives := strings.Join(fields, "|")
+	return Rule(pattern, "this needs exactly one of "+strings.Join(fields, ", "), "write one of them, and remove the others",
+		func(v Value) bool { return v.Count(alternatives) != 1 })
+}
+
+// Decodes returns a lint that reports the first value that keeps an object from being decoded as a T.
+func Decodes[T any]() compose.Lint {
+	return compose.Lint{Why: "the field cannot hold this value", Hint: "check its type, size and unit", Find: func(object map[string]any) []schema.Path {
+		if Of(object).Decode(new(T)) {
+			return nil
+		}
+		at, _ := schema.FindDecodeError(object, func(text []byte) error { return json.Unmarshal(text, new(T)) })
+		return []schema.Path{at}
+	}}
+}
+
+// Check returns an error for each value that one of the lints finds.
+func Check(object map[string]any, lints []compose.Lint) schema.Problems {
+	var problems schema.Problems
+	for _, l := range lints {
+		for _, at := range l.Find(object) {
+			problems = append(problems, schema.Problem{Code: schema.ValueInvalid, Path: at, Message: l.Why, Hint: l.Hint})
+		}
+	}
+	return problems
+}
+
+// Fails returns a test for values that a function of apimachinery's package validation refuses.
+func Fails(validate func(string) []string) func(Value) bool {
+	return func(v Value) bool { return len(validate(v.Text())) > 0 }
 }
 
 // Matches returns a test for values that match a regular expression.
@@ -122,20 +172,50 @@ func (v Value) appendSelected(all []Value, pattern string) []Value {
 	return all
 }
 
+// Path returns the path of a selected value.
+func (v Value) Path() schema.Path { return v.path }
+
+// Raw returns the value itself, not a copy.
+func (v Value) Raw() any { return v.raw }
+
+// Map returns the fields of an object, not a copy.
+func (v Value) Map() map[string]any {
+	fields, _ := v.raw.(map[string]any)
+	return fields
+}
+
+// Strings returns a map of strings, such as labels; nil if it is empty.
+func (v Value) Strings() map[string]string {
+	if v.Len() == 0 {
+		return nil
+	}
+	all := map[string]string{}
+	for key := range v.Map() {
+		all[key] = v.Field(key).Text()
+	}
+	return all
+}
+
+// At returns the value at a path. It counts as selected if v does.
+func (v Value) At(path schema.Path) Value {
+	at := slices.Concat(v.path, path)
+	for _, step := range path {
+		if items, ok := v.raw.([]any); ok && step.Item && step.Index < len(items) {
+			v.raw = items[step.Index]
+		} else {
+			v = v.Field(step.Key)
+		}
+	}
+	v.path = at
+	return v
+}
+
 // Key returns the name of the field that holds a selected value.
 func (v Value) Key() string { return v.path[len(v.path)-1].Key }
 
 // Sibling returns a value in the object that holds a selected value.
 func (v Value) Sibling(path string) Value {
-	parent := v.Root()
-	for _, step := range v.path[:len(v.path)-1] {
-		if items, ok := parent.raw.([]any); ok {
-			parent.raw = items[step.Index]
-		} else {
-			parent = parent.Field(step.Key)
-		}
-	}
-	return parent.Get(path)
+	return v.Root().At(v.path[:len(v.path)-1]).Get(path)
 }
 
 // Field returns one field, whose name may contain dots.
