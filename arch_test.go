@@ -76,10 +76,10 @@ var special = map[string][]string{
 	"operator/cli":                   {"github.com/spf13/cobra"},
 	"operator":                       {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
 
-	"cluster/configfile":      {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
-	"compose/workload":        {"github.com/robfig/cron/v3"},
-	"operators/terdut":        {"github.com/prometheus/client_golang"},
-	"operators/terdut/server": {"github.com/lib/pq"},
+	"cluster/configfile":        {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
+	"compose/internal/manifest": {"github.com/robfig/cron/v3"},
+	"operators/terdut":          {"github.com/prometheus/client_golang"},
+	"operators/terdut/server":   {"github.com/lib/pq"},
 }
 
 // apart lists what must not meet although one lies below the other.

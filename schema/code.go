@@ -76,6 +76,7 @@ const (
 	ObjectScope         Code = "object.scope"
 	DependencyCycle     Code = "dependency.cycle"
 	ReferenceDangling   Code = "reference.dangling"
+	NetworkCutOff       Code = "network.cut-off"
 	OperatorRefuses     Code = "operator.refuses"
 	DefaultApplied      Code = "default.applied"
 	OutputEmpty         Code = "output.empty"
@@ -155,6 +156,7 @@ var codes = []CodeRow{
 	{ObjectScope, "It is not known whether objects of a kind have a namespace, or an object says otherwise."},
 	{DependencyCycle, "Components come after each other in a circle, by policy entries or by their tiers."},
 	{ReferenceDangling, "An object refers to one that is not in the build."},
+	{NetworkCutOff, "A network policy cuts off a declared endpoint, or a connection that the application needs."},
 	{OperatorRefuses, "The definition of the kind allows it, but its operator refuses the object, fails on it or misreads it."},
 	{DefaultApplied, "Nobody wrote the value, and the policy, a trait or the kind has set it (told if it is asked for)."},
 	{OutputEmpty, "The documents hold no object, so nothing was built or checked."},

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/robfig/cron/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -29,14 +28,6 @@ var volumeLints = []compose.Lint{
 	lint.Required("volumes.*.hostPath.path"),
 	lint.Required("volumes.*.persistentVolumeClaim.claimName"),
 }
-
-var scheduleLint = lint.Rule("spec.schedule", "this is not a cron schedule", `write five fields, such as "30 2 * * *"; the time zone goes into timeZone`, func(v value) bool {
-	if strings.Contains(v.Text(), "TZ") {
-		return true
-	}
-	_, err := cron.ParseStandard(v.Text())
-	return err != nil
-})
 
 func strategyLints(strategy, other string) []compose.Lint {
 	return []compose.Lint{

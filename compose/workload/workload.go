@@ -14,6 +14,7 @@ import (
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/internal/manifest"
 	"github.com/armature-go/armature/compose/internal/property"
 	"github.com/armature-go/armature/compose/lint"
 	"github.com/armature-go/armature/schema"
@@ -57,7 +58,7 @@ func Extension() compose.Extension {
 	cronJob := controller{
 		gvk: batchv1.SchemeGroupVersion.WithKind("CronJob"), template: "spec.jobTemplate.spec.template", batch: true,
 		sections: append(jobSections(schema.At("spec", "jobTemplate", "spec")), section{spec, cronJobFields()}),
-		lints:    []compose.Lint{scheduleLint, lint.Decodes[batchv1.CronJob]()},
+		lints:    []compose.Lint{manifest.ScheduleLint("spec.schedule"), lint.Decodes[batchv1.CronJob]()},
 	}
 	var e compose.Extension
 	shared := newSharedFields()

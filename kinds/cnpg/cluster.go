@@ -28,8 +28,11 @@ var cluster = kinds.Kind{
 			"name {metadata.name} among clusters and poolers",
 			"Service {metadata.name}-rw", "Service {metadata.name}-ro", "Service {metadata.name}-r",
 		},
-		Lints:    clusterLints,
-		Endpoint: &compose.Access{Label: "cnpg.io/cluster", Ports: []int32{5432}},
+		Lints: clusterLints,
+		Endpoint: &compose.Access{
+			Label: clusterLabel, Ports: []int32{5432}, Metrics: "metrics", Flows: clusterFlows,
+			Services: []string{"-rw", "-ro", "-r"}, Secrets: []string{"-app", "-superuser"},
+		},
 		Policy: policy.Row{
 			Replicas:  "spec.instances",
 			Preset:    "spec.resources",

@@ -34,7 +34,7 @@ func Extension() compose.Extension {
 		kinds.Of[cnpgv1.ImageCatalogSpec](imageCatalog),
 		kinds.Of[cnpgv1.ImageCatalogSpec](clusterImageCatalog),
 	}
-	e := compose.Extension{Components: handlers, Traits: []compose.TraitHandler{opinions{}}}
+	e := compose.Extension{Components: handlers, Traits: []compose.TraitHandler{opinions{}, operatorTrait{}}}
 	for _, h := range handlers {
 		if k, ok := kinds.KindOf(h); ok {
 			e.Kinds = append(e.Kinds, k.Kind)

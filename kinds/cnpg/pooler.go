@@ -24,7 +24,10 @@ var pooler = kinds.Kind{
 		References: append(toCatalog("spec.pgbouncer.imageCatalogRef", poolerImages), toCluster),
 		Unique:     []string{"name {metadata.name} among clusters and poolers", "Service {metadata.name}"},
 		Lints:      poolerLints,
-		Endpoint:   &compose.Access{Label: "cnpg.io/poolerName", Ports: []int32{5432}},
+		Endpoint: &compose.Access{
+			Label: "cnpg.io/poolerName", Ports: []int32{5432}, Metrics: "metrics", Flows: poolerFlows,
+			Services: []string{""}, Container: "pgbouncer",
+		},
 		Policy: policy.Row{
 			Pods:          []string{"spec.template.spec"},
 			Images:        []string{"spec.pgbouncer.image"},

@@ -13,7 +13,9 @@ import (
 
 	"github.com/armature-go/armature/compose"
 	"github.com/armature-go/armature/compose/delivery"
+	"github.com/armature-go/armature/compose/netpol"
 	"github.com/armature-go/armature/compose/raw"
+	"github.com/armature-go/armature/compose/trait"
 	"github.com/armature-go/armature/compose/workload"
 	"github.com/armature-go/armature/kinds"
 	"github.com/armature-go/armature/kinds/certmanager"
@@ -49,7 +51,10 @@ func (r Result) DeletionOrder() []*compose.Object {
 
 // Extensions returns all component types of the program.
 func Extensions() []compose.Extension {
-	return []compose.Extension{raw.Extension(), delivery.Extension(), cnpg.Extension(), cnpg.BackupExtension(), postgresql.Extension(), certmanager.Extension(), workload.Extension()}
+	return []compose.Extension{
+		raw.Extension(), delivery.Extension(), cnpg.Extension(), cnpg.BackupExtension(), postgresql.Extension(), certmanager.Extension(),
+		workload.Extension(), trait.Extension(), netpol.Extension(netpol.Options{}),
+	}
 }
 
 // Registry returns the registry of all component types of the program.
