@@ -68,7 +68,7 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 
 # --- tests
 
-FUZZED := schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
+FUZZED := compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
 # share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
@@ -239,7 +239,7 @@ bench-schema: pack bin/kustomize ## what it costs to check custom resources offl
 	  -start 'bin/armature version' -start 'bin/kustomize build bench/schema/testdata' $(FLAGS)
 
 .PHONY: bench-compose
-bench-compose: pack bin/kustomize ## what it costs to build 1,000 applications, beside kustomize with the same objects
+bench-compose: pack bin/kustomize ## what it costs to build 1,000 applications, beside kustomize and helm with the same objects
 	go build -o bin/ ./cmd/armature
 	go build -C bench -o ../bin/bench-compose ./compose
 	bin/bench-compose $(FLAGS)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ type Options struct {
 	Policy             *policy.Policy                      // nil limits nothing and refuses everything that breaks out of a pod
 	Definitions        *crd.Set                            // definitions of custom resources, besides those among the objects, which win
 	RequireDefinitions bool                                // makes a kind without definition an error instead of a warning
-	StrictCapabilities bool                                // makes an unknown capability of the profile an error
+	StrictCapabilities bool                                // makes an unknown or broken capability of the profile an error
 	Strict             bool                                // makes dangling references, and values that an operator will refuse, errors instead of warnings; reports fields that no policy can limit
 	ShowDefaults       bool                                // reports the defaults as notes, if there are no problems
 	ShowDefinitions    bool                                // reports the definitions that it checks objects with, as notes
@@ -79,6 +80,7 @@ func (r *Registry) Build(ctx context.Context, apps []*Application, o Options) ([
 	}
 	if o.StrictCapabilities && o.Profile != nil {
 		problems = append(problems, o.Profile.unknown...)
+		problems = append(problems, slices.Concat(slices.Collect(maps.Values(o.Profile.broken))...)...)
 	}
 	results := make([]Result, len(apps))
 	complete := !problems.Failed()

@@ -15,6 +15,10 @@ type About struct {
 	Tier    Tier             // of a component type; the zero value is apps
 	Needs   string           // of a trait type: the capability that a profile has to have; empty if it needs none
 	Source  string           // the kind that a component type makes, such as postgresql.cnpg.io/v1 Cluster; empty if it is not one kind
+
+	// FailOnUse turns errors in a profile's rendering for this type into warnings until an application
+	// uses it, so that a new type does not break profiles that were written without it.
+	FailOnUse bool
 }
 
 func (a About) validationSchema() *schema.Property {

@@ -16,7 +16,8 @@ type Profile struct {
 	Name         string
 	Capabilities map[string]map[string]any // renderings for traits, by type or type.scope
 
-	unknown schema.Problems // of each capability that nobody carries out or defines
+	unknown schema.Problems            // of each capability that nobody carries out or defines
+	broken  map[string]schema.Problems // the errors that [About.FailOnUse] defers, by capability
 }
 
 func profileSchema() schema.Property {
@@ -36,7 +37,7 @@ func profileSchema() schema.Property {
 func (r *Registry) readProfile(doc *schema.Document) (*Profile, schema.Problems) {
 	value, problems := profileSchema().Decode(doc.Value, nil)
 	root, _ := value.(map[string]any)
-	p := &Profile{Capabilities: map[string]map[string]any{}}
+	p := &Profile{Capabilities: map[string]map[string]any{}, broken: map[string]schema.Problems{}}
 	p.Name, _ = objectField(root, "metadata")["name"].(string)
 	if p.Name != "" && len(validation.IsDNS1123Subdomain(p.Name)) > 0 {
 		problems = append(problems, schema.Problem{Code: schema.ObjectMetadata, Path: schema.At("metadata", "name"), Message: "this is no name that an object can have"})
@@ -52,10 +53,17 @@ func (r *Registry) readProfile(doc *schema.Document) (*Profile, schema.Problems)
 		if rendering == nil {
 			rendering = map[string]any{}
 		}
-		if !slices.ContainsFunc(traitTypesOf(key), r.hasTraitType) {
+		handler := r.traitHandler(key)
+		if handler == nil && !slices.ContainsFunc(traitTypesOf(key), r.hasTraitType) {
 			p.unknown = append(p.unknown, r.undefinedCapability(key, at))
 		}
 		checked, faults := r.checkRendering(key, rendering, at.Field("rendering"))
+		if faults.Failed() && handler != nil && handler.About().FailOnUse {
+			p.broken[key] = doc.LocateProblems(slices.Clone(faults))
+			for i := range faults {
+				faults[i].Severity = schema.SeverityWarning
+			}
+		}
 		problems = append(problems, faults...)
 		p.Capabilities[key] = checked
 	}
@@ -121,6 +129,9 @@ func (r *Registry) traitHandler(key string) interface{ About() About } {
 			return rule
 		}
 	}
+	if _, ok := r.entries[key].(Synthesizer); ok {
+		return r.entries[key]
+	}
 	return nil
 }
 
@@ -130,7 +141,14 @@ func (p *Profile) mergeProperties(t Trait, about About) (map[string]any, schema.
 	if !t.Origin.Authored() {
 		return t.Properties, nil
 	}
-	rendered, ok := p.renderingOf(t)
+	if p == nil {
+		p = &Profile{}
+	}
+	key := p.capabilityOf(t)
+	if broken := p.broken[key]; broken != nil {
+		return nil, broken
+	}
+	rendered, ok := p.Capabilities[key]
 	if !ok && about.Needs != "" {
 		return nil, t.Origin.newProblem(schema.CapabilityMissing, fmt.Sprintf("the trait needs the capability %s, which no profile has", about.Needs), "give a profile that has it with --profile")
 	}
@@ -138,16 +156,11 @@ func (p *Profile) mergeProperties(t Trait, about About) (map[string]any, schema.
 	return names.Overlay(t.Properties, rendered), t.Origin.locatePropertyProblems(ignored)
 }
 
-// renderingOf returns what the profile renders for a trait, and whether it renders anything.
-func (p *Profile) renderingOf(t Trait) (map[string]any, bool) {
-	if p == nil {
-		return nil, false
+// capabilityOf returns the key of the capability for a trait, which the profile may lack.
+func (p *Profile) capabilityOf(t Trait) string {
+	scope, _ := t.Properties["scope"].(string)
+	if _, ok := p.Capabilities[t.Type+"."+scope]; ok && scope != "" {
+		return t.Type + "." + scope
 	}
-	if scope, _ := t.Properties["scope"].(string); scope != "" {
-		if found, ok := p.Capabilities[t.Type+"."+scope]; ok {
-			return found, true
-		}
-	}
-	found, ok := p.Capabilities[t.Type]
-	return found, ok
+	return t.Type
 }

@@ -106,11 +106,19 @@ func (ps Problems) appendLimited(p Problem) Problems {
 // Sort sorts problems by file, place, path and message, so that equal input gives equal output.
 func (ps Problems) Sort() { slices.SortStableFunc(ps, compareProblems) }
 
-// Sorted returns a sorted copy without duplicates.
+// Sorted returns a sorted copy without duplicates. A warning that repeats an error is a duplicate.
 func (ps Problems) Sorted() Problems {
 	ps = slices.Clone(ps)
 	ps.Sort()
-	return slices.CompactFunc(ps, func(a, b Problem) bool { return compareProblems(a, b) == 0 })
+	ps = slices.CompactFunc(ps, func(a, b Problem) bool { return compareProblems(a, b) == 0 })
+	return slices.DeleteFunc(slices.Clone(ps), func(p Problem) bool {
+		if p.Severity != SeverityWarning {
+			return false
+		}
+		p.Severity = SeverityError
+		_, repeats := slices.BinarySearchFunc(ps, p, compareProblems)
+		return repeats
+	})
 }
 
 func compareProblems(a, b Problem) int {

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
+	"testing/fstest"
 )
 
 // parts is how many components an application has, and objects.
@@ -19,7 +23,7 @@ var (
 )
 
 // application is document number n.
-func application(n int, v values) string {
+func (v values) application(n int) string {
 	return fmt.Sprintf(`apiVersion: armature.dev/v1alpha1
 kind: Application
 metadata:
@@ -80,14 +84,14 @@ spec:
 }
 
 // write writes applications into a directory, a file for each, and returns the files.
-func write(dir string, applications int, v values) ([]string, error) {
+func write(dir string, applications int, document func(n int) string) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	var files []string
 	for n := range applications {
 		file := filepath.Join(dir, fmt.Sprintf("shop-%d.yaml", n))
-		if err := os.WriteFile(file, []byte(application(n, v)), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(document(n)), 0o600); err != nil {
 			return nil, err
 		}
 		files = append(files, file)
@@ -95,13 +99,69 @@ func write(dir string, applications int, v values) ([]string, error) {
 	return files, nil
 }
 
-// kustomization makes a directory that kustomize builds into the same objects.
-func kustomization(dir string, objects []byte) error {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
+// stackObjects is how many objects a stack has: Deployment, Service, ServiceAccount, HTTPRoute,
+// Cluster, and four NetworkPolicies.
+const stackObjects = 9
+
+// stack is application number n with a web service, its route, its database and network policies.
+func stack(n int) string {
+	return fmt.Sprintf(`apiVersion: armature.dev/v1alpha1
+kind: Application
+metadata: {name: shop-%[1]d, namespace: team-%[2]d}
+spec:
+  components:
+    - name: web-%[1]d
+      type: webservice
+      properties:
+        image: example.com/shop:1.%[1]d
+        port: 8080
+        replicas: %[3]d
+        env:
+          - {name: PGHOST, value: db-%[1]d-rw}
+          - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: db-%[1]d-app, key: password}}}
+        probes: {readiness: {httpGet: {path: /ready, port: http}}}
+      traits:
+        - {type: expose, properties: {hostnames: [shop-%[1]d.example.com]}}
+    - name: db-%[1]d
+      type: postgresql
+      properties: {distribution: trixie, replicas: %[3]d, storageSize: %[4]dGi}
+  policies:
+    - {name: network, type: network}
+`, n, n%50, n%3+1, n%90+10)
+}
+
+// mistakenStack is a stack with a mistake in its HTTPRoute and one in its Cluster that only their
+// definitions can tell.
+func mistakenStack(n int) string {
+	return strings.NewReplacer("hostnames: [", "rules: [{paths: [{path: /a//b}], host: ", ".com]", ".com}]", "storageSize:", "cluster: {logLevel: loud}, storageSize:").Replace(stack(n))
+}
+
+const profile = `apiVersion: armature.dev/v1alpha1
+kind: ClusterProfile
+metadata: {name: bench}
+spec:
+  capabilities:
+    expose:
+      rendering: {controllerType: gateway, gatewayName: public}
+    network:
+      rendering:
+        peers:
+          ingress: [{namespace: gateway-system}]
+          monitoring: [{namespace: monitoring}]
+          apiServer: [{cidr: 192.0.2.1/32, ports: [{port: 6443}]}]
+`
+
+// writePackage writes the objects as a kustomization, and as a chart within it. Helm limits the size
+// of a file, so each template has the objects of about one application.
+func writePackage(dir string, stream []byte) error {
+	const separator = "\n---\n"
+	files := fstest.MapFS{
+		"kustomization.yaml": {Data: []byte("resources: [objects.yaml]\n")},
+		"objects.yaml":       {Data: stream},
+		"chart/Chart.yaml":   {Data: []byte("apiVersion: v2\nname: shops\nversion: 1.0.0\n")},
 	}
-	if err := os.WriteFile(filepath.Join(dir, "objects.yaml"), objects, 0o600); err != nil {
-		return err
+	for objects := range slices.Chunk(bytes.Split(stream, []byte(separator)), stackObjects) {
+		files[fmt.Sprintf("chart/templates/%d.yaml", len(files))] = &fstest.MapFile{Data: bytes.Join(objects, []byte(separator))}
 	}
-	return os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [objects.yaml]\n"), 0o600)
+	return os.CopyFS(dir, files)
 }

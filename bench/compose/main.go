@@ -1,7 +1,9 @@
 // Command bench-compose measures what it costs to build documents into custom resources.
 //
 // It writes applications of four components each, has them built and checked by one process
-// from a cold start, and has kustomize build the objects that came out.
+// from a cold start, and has kustomize build the objects that came out. It does the same for
+// stacks of a web service, a route, a database and network policies, also with Helm, and with
+// ten times as many.
 //
 //	bench-compose -armature bin/armature -kustomize bin/kustomize
 //
@@ -27,10 +29,10 @@ import (
 const megabyte = 1 << 20
 
 type options struct {
-	armature, kustomize string
-	out, doc            string
-	applications        int
-	rounds              int
+	armature, kustomize, helm string
+	out, doc                  string
+	applications              int
+	rounds                    int
 }
 
 // figures are what one contender took for all applications.
@@ -57,6 +59,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.armature, "armature", "bin/armature", "the `program` that builds documents")
 	flag.StringVar(&o.kustomize, "kustomize", "bin/kustomize", "the `program` of kustomize; empty leaves it out")
+	flag.StringVar(&o.helm, "helm", "helm", "the `program` of Helm; empty leaves it out")
 	flag.StringVar(&o.out, "out", "bench/out/compose.json", "the `file` for the results")
 	flag.StringVar(&o.doc, "doc", "", "a `document` whose tables are replaced")
 	flag.IntVar(&o.applications, "applications", 1000, "how many documents there are")
@@ -97,34 +100,15 @@ func run(ctx context.Context, o options, stdout io.Writer) error {
 
 // contend runs the contenders by turns, so that what else the machine does meets them alike.
 func contend(ctx context.Context, o options, dir string) ([]figures, error) {
-	sound, err := write(filepath.Join(dir, "sound"), o.applications, right)
+	databases, err := prepareDatabases(ctx, o, dir)
 	if err != nil {
 		return nil, err
 	}
-	wrong, err := write(filepath.Join(dir, "wrong"), o.applications, mistaken)
+	stacks, err := prepareStacks(ctx, o, dir)
 	if err != nil {
 		return nil, err
 	}
-	checked, err := problems(ctx, o.armature, wrong)
-	if err != nil {
-		return nil, err
-	}
-	build := append([]string{o.armature, "build"}, sound...)
-	built, err := once(ctx, build)
-	if err != nil {
-		return nil, err
-	}
-	layer := filepath.Join(dir, "layer")
-	if err := kustomization(layer, built.output); err != nil {
-		return nil, err
-	}
-	contenders := []contender{
-		{name: "armature build, all objects checked", line: build, checked: checked},
-		{name: "kustomize build of those objects", line: []string{o.kustomize, "build", layer}},
-	}
-	if o.kustomize == "" {
-		contenders = contenders[:1]
-	}
+	contenders := slices.DeleteFunc(append(databases, stacks...), func(c contender) bool { return c.line[0] == "" })
 	for range o.rounds {
 		for i := range contenders {
 			if err := contenders[i].round(ctx); err != nil {
@@ -134,25 +118,91 @@ func contend(ctx context.Context, o options, dir string) ([]figures, error) {
 	}
 	var all []figures
 	for _, c := range contenders {
-		all = append(all, c.figures())
-	}
-	for _, f := range all {
-		if want := parts * o.applications; f.Objects != want || f.Checked != 0 && f.Checked != want {
-			return nil, fmt.Errorf("%s made %d objects and checked %d, not %d", f.Name, f.Objects, f.Checked, want)
+		f := c.figures()
+		if f.Objects != c.objects {
+			return nil, fmt.Errorf("%s made %d objects, not %d", f.Name, f.Objects, c.objects)
 		}
+		all = append(all, f)
 	}
 	return all, nil
+}
+
+func prepareDatabases(ctx context.Context, o options, dir string) ([]contender, error) {
+	objects := parts * o.applications
+	checked, err := countChecked(ctx, o, filepath.Join(dir, "wrong"), mistaken.application, objects)
+	if err != nil {
+		return nil, err
+	}
+	files, err := write(filepath.Join(dir, "sound"), o.applications, right.application)
+	if err != nil {
+		return nil, err
+	}
+	build, output := append([]string{o.armature, "build"}, files...), filepath.Join(dir, "databases-out")
+	return []contender{
+		{name: "armature build, all objects checked", line: build, objects: objects, checked: checked},
+		{name: "kustomize build of those objects", line: []string{o.kustomize, "build", output}, objects: objects},
+	}, packageOutput(ctx, build, output)
+}
+
+func prepareStacks(ctx context.Context, o options, dir string) ([]contender, error) {
+	const scale = 10
+	profileFile, output, objects := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "stacks-out"), stackObjects*o.applications
+	files, err := write(filepath.Join(dir, "stacks"), scale*o.applications, stack)
+	if err := errors.Join(err, os.WriteFile(profileFile, []byte(profile), 0o600)); err != nil {
+		return nil, err
+	}
+	all := o
+	all.applications *= scale
+	checked, err := countChecked(ctx, all, filepath.Join(dir, "wrong-stacks"), mistakenStack, 2*all.applications, "--profile", profileFile)
+	if err != nil {
+		return nil, err
+	}
+	command := []string{o.armature, "build", "--profile", profileFile}
+	build := slices.Concat(command, files[:o.applications])
+	return []contender{
+		{name: "armature build of stacks", line: build, objects: objects, checked: checked / scale},
+		{name: "kustomize build of their objects", line: []string{o.kustomize, "build", output}, objects: objects, slow: true},
+		{name: "helm template of their objects", line: []string{o.helm, "template", filepath.Join(output, "chart")}, objects: objects},
+		{name: "armature build of ten times as many", line: slices.Concat(command, files), objects: scale * objects, checked: checked},
+	}, packageOutput(ctx, build, output)
+}
+
+// countChecked builds documents with mistakes, and fails unless the build finds as many as wanted.
+func countChecked(ctx context.Context, o options, dir string, document func(int) string, want int, flags ...string) (int, error) {
+	files, err := write(dir, o.applications, document)
+	if err != nil {
+		return 0, err
+	}
+	checked, err := problems(ctx, o.armature, append(flags, files...))
+	if err == nil && checked != want {
+		err = fmt.Errorf("%s found %d mistakes, not %d", o.armature, checked, want)
+	}
+	return checked, err
+}
+
+// packageOutput runs a build, and writes its objects for the other programs.
+func packageOutput(ctx context.Context, build []string, dir string) error {
+	built, err := once(ctx, build)
+	if err != nil {
+		return err
+	}
+	return writePackage(dir, built.output)
 }
 
 // contender is one way to make the objects.
 type contender struct {
 	name    string
 	line    []string
+	objects int // that it has to make
 	checked int
+	slow    bool // takes minutes, and runs once
 	runs    []outcome
 }
 
 func (c *contender) round(ctx context.Context) error {
+	if c.slow && len(c.runs) > 0 {
+		return nil
+	}
 	got, err := once(ctx, c.line)
 	if err != nil {
 		return err
@@ -194,6 +244,7 @@ func (r report) text() measure.Text {
 		Tables: []measure.Table{table},
 		Notes: []string{
 			fmt.Sprintf("%d Applications, no two alike, in a file each, of a Cluster, a Pooler, a Database and an ObjectStore each; every run is a process of its own that begins with nothing", r.Documents),
+			"a stack is a webservice, an HTTPRoute, a PostgreSQL Cluster and four derived NetworkPolicies; two of its nine objects have a CRD to check. kustomize runs once on these, and Helm gets templates without any expression",
 			"checked: as many problems are reported when each object has a mistake that only the definition of its kind can tell",
 			"kustomize build 5.8.2 reads the objects and writes them again: it is no check and no compiler, but what people wait for today",
 		},

@@ -27,7 +27,7 @@ func TestFiguresAreWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	var r report
-	if err := json.Unmarshal(text, &r); err != nil || len(r.Contenders) != 1 {
+	if err := json.Unmarshal(text, &r); err != nil || len(r.Contenders) != 3 {
 		t.Fatalf("%v: %s", err, text)
 	}
 	if f := r.Contenders[0]; f.Objects != 12 || f.Checked != 12 || f.Wall <= 0 || f.Most < f.Wall || f.Memory < megabyte || !strings.Contains(out.String(), f.Name) {

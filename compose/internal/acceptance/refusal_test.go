@@ -44,7 +44,7 @@ func with(name, properties string) string {
 }
 
 func database(traits string) string {
-	return "{name: db, type: postgresql, properties: {version: '17'}, traits: [" + traits + "]}, "
+	return "{name: db, type: postgresql, properties: {distribution: trixie}, traits: [" + traits + "]}, "
 }
 
 // invalid are inputs whose objects the API server refuses, too.

@@ -36,6 +36,7 @@ spec:
       type: postgresql
       properties:
         replicas: 2
+        distribution: trixie
         pooler: {enabled: true, image: "pgbouncer:1"}
         objectStore: {destinationPath: "s3://backups/shop", secretName: s3}
     - name: copy
