@@ -2,6 +2,8 @@ package compose
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -13,13 +15,12 @@ const ComponentLabel = annotationDomain + "/component"
 
 // Pods are the pods that an object runs from one template, or that its operator runs for it.
 type Pods struct {
+	Name     string // of the component; if that has several, with the name of the object and a hash
 	Object   *Object
 	Spec     schema.Path // of the pod spec, which the object may still lack; nil if its kind has no template
 	Replicas schema.Path // of the replica count; nil if its kind has none
 	Scalable bool        // a HorizontalPodAutoscaler can scale the object
 	Access   Access      // of its kind; zero if the registry has none
-
-	component string
 }
 
 // Labels returns the labels that the pods are known to have.
@@ -48,7 +49,7 @@ func (p Pods) EnsureSelector() map[string]string {
 	}
 	name, labelled := p.Labels()[ComponentLabel]
 	if !labelled {
-		name = Name(0, p.component)
+		name = Name(0, p.Name)
 		p.Object.Set(p.labelsPath().Field(ComponentLabel), name, "the build")
 	}
 	return map[string]string{ComponentLabel: name}
@@ -76,12 +77,18 @@ func (b *build) findPods(ctx context.Context, component string, objects []*Objec
 			specs = []schema.Path{nil}
 		}
 		for _, spec := range specs {
-			pods := Pods{Object: o, Spec: spec, component: component}
+			pods := Pods{Name: component, Object: o, Spec: spec}
 			pods.Replicas, pods.Scalable = b.findReplicas(o)
 			if access != nil {
 				pods.Access = *access
 			}
 			all = append(all, pods)
+		}
+	}
+	if len(all) > 1 {
+		for i, p := range all {
+			sum := sha256.Sum256([]byte(p.Object.GVK().Kind + p.Spec.String()))
+			all[i].Name = Name(0, component, p.Object.Name(), hex.EncodeToString(sum[:4]))
 		}
 	}
 	return all

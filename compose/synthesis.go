@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/armature-go/armature/schema"
@@ -18,7 +19,8 @@ type Synthesizer interface {
 // Synthesis is the application that a [Synthesizer] gets.
 type Synthesis struct {
 	Components []Compiled
-	Entries    []Entry // of its type, checked, with what the profile renders for that type
+	Entries    []Entry        // of its type, checked, with what the profile renders for that type
+	Rendering  map[string]any // that rendering, also if there is no entry; read-only
 	Pods       func(Compiled) []Pods
 }
 
@@ -50,7 +52,7 @@ func (b *build) synthesize(ctx context.Context, app *Application) {
 			defaults[o] = len(o.applied)
 		}
 		added, problems := s.Synthesize(Synthesis{
-			Components: b.result.Components, Entries: entries,
+			Components: b.result.Components, Entries: entries, Rendering: cmp.Or(b.options.Profile, &Profile{}).Capabilities[name],
 			Pods: func(c Compiled) []Pods { return b.findPods(ctx, c.Component.Name, c.Objects) },
 		})
 		b.problems = append(b.problems, problems...)

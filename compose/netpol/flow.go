@@ -74,10 +74,10 @@ func (n *network) addDeclaredFlows() {
 func (n *network) addFlow(o *compose.Object, f compose.Flow) {
 	sources, found := n.resolvePeer(o, f.From)
 	targets, ports := n.resolveTarget(o, f)
-	if !found && len(targets) > 0 && n.entry != nil {
-		n.reportMissingPeer(o, f, f.From.Name)
-	}
 	for _, to := range targets {
+		if !found && f.Role != compose.FlowOptional {
+			to.in.unknown = append(to.in.unknown, unknownPeer{o, f.From.Name})
+		}
 		to.in.isolated = to.in.isolated || f.Role == compose.FlowRoute && f.From.Name == ""
 	}
 	connect(sources, targets, ports, f.Role)
@@ -99,16 +99,26 @@ func (n *network) resolveTarget(o *compose.Object, f compose.Flow) (targets []*n
 		return n.addBackend(o, f), ports
 	}
 	targets, found := n.resolvePeer(o, f.To)
-	if !found && slices.ContainsFunc(n.podsOf[o], func(pods *node) bool { return pods.out.isolated }) {
-		n.reportMissingPeer(o, f, f.To.Name)
+	for _, from := range n.podsOf[o] {
+		if !found && f.Role != compose.FlowOptional {
+			from.out.unknown = append(from.out.unknown, unknownPeer{o, f.To.Name})
+		}
 	}
 	return targets, ports
 }
 
-func (n *network) reportMissingPeer(o *compose.Object, f compose.Flow, name string) {
-	if f.Role != compose.FlowOptional {
-		n.report(o, schema.CapabilityMissing, nil, fmt.Sprintf("the network policies need the address of the peer %s, which no profile has", name),
-			fmt.Sprintf("add %q with a namespace or a cidr to capabilities.network.rendering.peers in the profile", name))
+// checkPeers reports the flows of isolated pods that lead to peers without an address.
+func (n *network) checkPeers() {
+	for _, d := range n.nodes {
+		for _, s := range []side{d.in, d.out} {
+			if !s.isolated {
+				continue
+			}
+			for _, peer := range s.unknown {
+				n.report(peer.object, schema.CapabilityMissing, nil, fmt.Sprintf("the network policies need the address of the peer %s, which no profile has", peer.name),
+					fmt.Sprintf("add %q with a namespace or a cidr to capabilities.network.rendering.peers in the profile", peer.name))
+			}
+		}
 	}
 }
 
@@ -146,7 +156,7 @@ func (n *network) resolvePeer(o *compose.Object, p compose.Peer) (_ []*node, fou
 
 // profilePeer returns the addresses of a peer. One with none needs no rules.
 func (n *network) profilePeer(name string) (nodes []*node, found bool) {
-	peer := n.settings.Get("peers").Field(name)
+	peer := n.peers.Field(name)
 	for _, address := range peer.Select("*") {
 		d := &node{name: name, namespace: address.Get("namespace").Text(), labels: address.Get("podSelector.matchLabels").Strings(), ports: readPorts(address)}
 		if address.Has("cidr") {
@@ -172,11 +182,10 @@ func (n *network) addAllowed() {
 		if len(sources) == 0 || len(targets) == 0 {
 			continue
 		}
-		limited := func(to *node) bool { return to.pods == nil && len(to.ports) > 0 }
 		switch {
 		case sources[0].pods == nil && targets[0].pods == nil:
 			n.reportEntry(schema.ValueInvalid, item.Path(), "neither end is a component of the application", "remove the item")
-		case len(ports) > 0 && slices.ContainsFunc(targets, limited):
+		case len(ports) > 0 && slices.ContainsFunc(targets, (*node).hasFixedPorts):
 			n.reportEntry(schema.FieldReserved, item.Path().Field("ports"), "the profile sets the ports of "+targets[0].name, "remove ports")
 		case !connect(sources, targets, ports, compose.FlowClient):
 			n.reportEntry(schema.FieldRequired, item.Path().Field("ports"), item.Get("to").Text()+" declares no endpoint", "list the ports")
@@ -187,7 +196,7 @@ func (n *network) addAllowed() {
 // resolveName returns the pods of a component and of those that rules have made from it, or a peer.
 func (n *network) resolveName(name value) []*node {
 	var nodes []*node
-	known := slices.Collect(maps.Keys(n.settings.Get("peers").Map()))
+	known := slices.Collect(maps.Keys(n.peers.Map()))
 	for _, d := range n.nodes {
 		known = append(known, d.component.Name)
 		if d.pods != nil && name.Is(d.component.Name, d.component.Origin.Component) && name.IsSet() {

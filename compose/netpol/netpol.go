@@ -86,6 +86,7 @@ func (h handler) Synthesize(in compose.Synthesis) (map[string][]*compose.Object,
 	n.addDeclaredFlows()
 	n.addReferences()
 	n.addAllowed()
+	n.checkPeers()
 	if n.problems.Failed() {
 		return nil, n.problems
 	}

@@ -18,6 +18,7 @@ import (
 type network struct {
 	entry    *compose.Entry // nil if the application has none
 	settings value          // its properties
+	peers    value          // of the profile
 
 	objects  []*compose.Object
 	byName   map[objectKey]*compose.Object
@@ -52,6 +53,13 @@ type node struct {
 type side struct {
 	isolated bool
 	edges    []edge
+	unknown  []unknownPeer // errors if it is isolated
+}
+
+// unknownPeer is a peer that an object needs and the profile lacks.
+type unknownPeer struct {
+	object *compose.Object
+	name   string
 }
 
 // edge is a connection with another node.
@@ -85,6 +93,7 @@ func (s *service) addPort(target port, keys ...string) {
 
 func newNetwork(in compose.Synthesis) *network {
 	n := &network{
+		peers:  lint.Of(in.Rendering).Get("peers"),
 		byName: map[objectKey]*compose.Object{}, owners: map[*compose.Object]*compose.Component{}, podsOf: map[*compose.Object][]*node{},
 		services: map[[2]string]*service{}, secrets: map[[2]string]*node{}, backends: map[[2]string]*node{},
 	}
@@ -96,10 +105,9 @@ func newNetwork(in compose.Synthesis) *network {
 			n.objects = append(n.objects, o)
 			n.byName[objectKey{o.GVK().GroupKind(), o.Namespace(), o.Name()}], n.owners[o] = o, &c.Component
 		}
-		all := slices.DeleteFunc(in.Pods(c), func(p compose.Pods) bool { return p.Object.Namespace() == "" })
-		for _, pods := range all {
-			if added := n.addPods(&c.Component, &pods); len(all) > 1 {
-				added.name = compose.Name(0, added.name, pods.Object.Name(), hash(pods.Object.GVK().Kind+pods.Spec.String()))
+		for _, pods := range in.Pods(c) {
+			if pods.Object.Namespace() != "" {
+				n.addPods(&c.Component, &pods)
 			}
 		}
 	}
@@ -107,9 +115,9 @@ func newNetwork(in compose.Synthesis) *network {
 	return n
 }
 
-func (n *network) addPods(c *compose.Component, pods *compose.Pods) *node {
+func (n *network) addPods(c *compose.Component, pods *compose.Pods) {
 	o := pods.Object
-	added := &node{name: c.Name, namespace: o.Namespace(), labels: pods.Labels(), component: c, pods: pods}
+	added := &node{name: pods.Name, namespace: o.Namespace(), labels: pods.Labels(), component: c, pods: pods}
 	added.in.isolated = n.entry != nil
 	added.out.isolated = n.entry != nil && !n.settings.Get("egress").Is("false")
 	n.nodes, n.podsOf[o] = append(n.nodes, added), append(n.podsOf[o], added)
@@ -130,7 +138,6 @@ func (n *network) addPods(c *compose.Component, pods *compose.Pods) *node {
 	for _, suffix := range pods.Access.Secrets {
 		n.secrets[[2]string{o.Namespace(), o.Name() + suffix}] = added
 	}
-	return added
 }
 
 // addServices adds the Services among the objects, and declares their ports on the pods that they select.
@@ -213,12 +220,15 @@ func (d *node) numbered(ports []port) []port {
 	return ports
 }
 
+// hasFixedPorts reports whether the profile lists the ports of a peer.
+func (d *node) hasFixedPorts() bool { return d.pods == nil && len(d.ports) > 0 }
+
 // connect adds edges. Without ports they lead to those that each target declares; pods of the
 // application that declare none get no edge. It reports whether there was such a target.
 func connect(sources, targets []*node, ports []port, role compose.FlowRole) (connected bool) {
 	for _, to := range targets {
 		open := ports
-		if len(open) == 0 {
+		if len(open) == 0 || to.hasFixedPorts() {
 			open = to.ports
 		}
 		if len(open) == 0 && to.pods != nil {

@@ -2,8 +2,6 @@ package netpol
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -116,9 +114,4 @@ func writePorts(edges []edge) []any {
 		all = append(all, tree{"port": number, "protocol": p.protocol})
 	}
 	return all
-}
-
-func hash(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:4])
 }

@@ -95,6 +95,10 @@ func claimRoute(o *compose.Object, host value, match, entry string) {
 // resolveBackend completes the Service and the port of a backend, and declares the flows to it.
 func (c *call) resolveBackend(route *compose.Object, backend value, name string) (service string, port any) {
 	port = cmp.Or(backend.Get("port").Raw(), backend.Get("portName").Raw())
+	at := backend.Path()
+	if name == "" && port == nil && c.Has("servicePort") {
+		at = schema.At("servicePort")
+	}
 	if name == "" {
 		name, port = c.Get("serviceName").Text(), cmp.Or(port, c.Properties["servicePort"])
 	}
@@ -106,7 +110,7 @@ func (c *call) resolveBackend(route *compose.Object, backend value, name string)
 	}
 	flow := compose.Flow{
 		From: compose.Peer{Name: compose.PeerIngress}, To: compose.Peer{Host: name, Labels: backend.Get("backendSelector.matchLabels").Strings()},
-		Port: fmt.Sprint(port), Role: compose.FlowRoute, At: slices.Concat(schema.At("spec"), backend.Path()),
+		Port: fmt.Sprint(port), Role: compose.FlowRoute, At: slices.Concat(schema.At("spec"), at),
 	}
 	if !c.Has("networkPolicy") {
 		route.Flows = append(route.Flows, flow)

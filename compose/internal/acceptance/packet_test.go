@@ -166,3 +166,36 @@ func TestPlatformFlows(t *testing.T) {
 		t.Error("a peer without labels opens a whole namespace")
 	}
 }
+
+// A route's traffic sources isolate the backend, so its other callers need rules, too.
+func TestTrafficSourcesKeepOtherFlows(t *testing.T) {
+	objects, problems := input{
+		traits: with("expose", "scope: internal, hostnames: [a.example.com]") + exposed + with("monitoring", ""),
+		others: "{name: ping, type: job, properties: {image: 'a:1', args: ['http://web']}}",
+	}.build(t)
+	must(t, problems.Err())
+	for _, from := range []netpol.Host{pod("ingress-nginx"), hosts["gateway"], hosts["prometheus"], pod("default", compose.ComponentLabel+"=ping"), hosts["stranger"]} {
+		if want := from.Namespace != "other"; netpol.Allows(policiesOf(objects), netpol.Packet{From: from, To: pod("default", "app=web"), Port: 80}) != want {
+			t.Errorf("%v: want allowed = %t", from, want)
+		}
+	}
+}
+
+func TestTemplatesOfOneObjectStayApart(t *testing.T) {
+	const group = "{pod: {spec: {containers: [{name: a, image: 'a:1', ports: [{containerPort: 80}]}]}}}, "
+	objects, problems := input{
+		kind: "worker", network: "{}",
+		others: "{name: fleet, type: passthrough, properties: {object: {apiVersion: example.com/v1, kind: Fleet, spec: {groups: [" + group + group + "]}}}, traits: [" +
+			with("expose", "hostnames: [a.example.com], target: 'spec.groups[1].pod.spec'") + "]}",
+	}.build(t)
+	must(t, problems.Err())
+	var reached []bool
+	for _, o := range objects {
+		for _, labels := range lint.Of(o.Tree).Select("spec.groups.*.pod.metadata.labels") {
+			reached = append(reached, netpol.Allows(policiesOf(objects), netpol.Packet{From: hosts["gateway"], To: netpol.Host{Namespace: "default", Labels: labels.Strings()}, Port: 80}))
+		}
+	}
+	if !slices.Equal(reached, []bool{false, true}) {
+		t.Errorf("the gateway reaches %v", reached)
+	}
+}

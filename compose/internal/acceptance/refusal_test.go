@@ -129,6 +129,7 @@ var (
 		{traits: with("ingress", "rules: [{host: a, paths: [{backend: b, port: 1, backendSelector: {matchLabels: {a: b}}}, {path: /c, backend: b, port: 1, backendSelector: {matchLabels: {a: c}}}]}]")},
 
 		{network: "{}"},
+		{traits: with("ingress", "rules: [{host: a}]") + with("monitoring", ""), capabilities: "ingress: {rendering: {networkPolicy: {trafficSources: [{namespace: a}]}}}"},
 		{network: "{}", kind: "worker", others: database("")},
 		{network: "{allow: [{from: ingres, to: web}]}"},
 		{network: "{allow: [{from: ingress, to: web}]}", kind: "worker"},
