@@ -52,7 +52,7 @@ func (r *componentRun) checkContent() (err error) {
 		}
 	}()
 	for i, e := range r.entries {
-		if !e.isWanted() || len(e.Reads) > 0 {
+		if !e.isWanted() || len(e.Reads)+len(e.Optional) > 0 {
 			continue
 		}
 		if e.Guard() != nil {
