@@ -41,7 +41,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 	}
 
 	v := newVolumes(cs, factory)
-	if err := v.ensureClass(ctx); err != nil {
+	if err := v.ensureClass(ctx, Class); err != nil {
 		return err
 	}
 	if err := add("claim", v.claimInformer, v.syncClaim); err != nil {

@@ -3,6 +3,7 @@ package cloud
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +15,9 @@ import (
 	corelisters "k8s.io/client-go/listers/core/v1"
 	storagelisters "k8s.io/client-go/listers/storage/v1"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/ptr"
+
+	"github.com/armature-go/armature/plane/csi"
 )
 
 const (
@@ -47,18 +51,18 @@ func newVolumes(cs kubernetes.Interface, f informers.SharedInformerFactory) *vol
 	}
 }
 
-func (v *volumes) ensureClass(ctx context.Context) error {
+func (v *volumes) ensureClass(ctx context.Context, name string) error {
 	expand := true
 	reclaim, binding := corev1.PersistentVolumeReclaimDelete, storagev1.VolumeBindingImmediate
 	_, err := v.client.StorageV1().StorageClasses().Create(ctx, &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{
-			Name:        Class,
-			Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
+			Name:        name,
+			Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": strconv.FormatBool(name == Class)},
 		},
 		Provisioner: Provisioner, ReclaimPolicy: &reclaim, VolumeBindingMode: &binding, AllowVolumeExpansion: &expand,
 	}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("creating the StorageClass %q: %w", Class, err)
+		return fmt.Errorf("creating the StorageClass %q: %w", name, err)
 	}
 	return nil
 }
@@ -77,9 +81,22 @@ func (v *volumes) syncClaim(ctx context.Context, key cache.ObjectName) (time.Dur
 	return v.grow(ctx, claim)
 }
 
+// isProvisionerOf reports whether a claim gets its volume from plane. It creates the StorageClass of a
+// CSI stand-in when the first claim asks for it.
+func (v *volumes) isProvisionerOf(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
+	name := ptr.Deref(claim.Spec.StorageClassName, "")
+	if !csi.Fills(claim) {
+		return claim.Annotations[wantsProvisioner] == Provisioner, nil
+	}
+	if _, err := v.classes.Get(name); err == nil {
+		return true, nil
+	}
+	return true, v.ensureClass(ctx, name)
+}
+
 func (v *volumes) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	if claim.Annotations[wantsProvisioner] != Provisioner || claim.DeletionTimestamp != nil {
-		return nil
+	if ours, err := v.isProvisionerOf(ctx, claim); !ours || err != nil || claim.DeletionTimestamp != nil {
+		return err
 	}
 	pv := &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{

@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
 
+	"github.com/armature-go/armature/plane/csi"
 	"github.com/armature-go/armature/plane/image"
 	"github.com/armature-go/armature/plane/network"
 	"github.com/armature-go/armature/plane/oci"
@@ -47,6 +48,7 @@ type Cluster struct {
 	Informers informers.SharedInformerFactory // the caller starts them
 	Recorder  record.EventRecorder
 	Nodes     map[string]netip.Addr // those that run containers
+	Drivers   *csi.Drivers
 	Now       func() time.Time
 }
 

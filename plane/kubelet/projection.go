@@ -60,7 +60,11 @@ func (w *worker) project(ctx context.Context, name string, projection *corev1.Pr
 		}
 		maps.Copy(all, some)
 	}
-	writer, err := volumeutil.NewAtomicWriter(dir, name)
+	return w.writeFiles(dir, all)
+}
+
+func (w *worker) writeFiles(dir string, all files) error {
+	writer, err := volumeutil.NewAtomicWriter(dir, filepath.Base(dir))
 	if err != nil {
 		return err
 	}

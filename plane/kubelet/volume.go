@@ -12,9 +12,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/cache"
+	volumeutil "k8s.io/kubernetes/pkg/volume/util"
 	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/plane/cloud"
+	"github.com/armature-go/armature/plane/csi"
 	"github.com/armature-go/armature/plane/oci"
 )
 
@@ -63,7 +65,7 @@ func (w *worker) setUpVolumes(ctx context.Context) error {
 		if _, done := w.volumes.byName[spec.Name]; done {
 			continue
 		}
-		v, err := w.makeVolume(spec)
+		v, err := w.makeVolume(ctx, spec)
 		if err == nil && !v.readOnly {
 			err = w.applyFSGroup(v.dir, 0o660)
 		}
@@ -79,14 +81,11 @@ func mountError(volume string, err error) error {
 	return fmt.Errorf("MountVolume.SetUp failed for volume %q : %w", volume, err)
 }
 
-func (w *worker) makeVolume(spec corev1.Volume) (v volume, err error) {
+func (w *worker) makeVolume(ctx context.Context, spec corev1.Volume) (v volume, err error) {
 	v.dir = filepath.Join(w.podDir, "volumes", spec.Name)
 	switch {
-	case spec.PersistentVolumeClaim != nil:
-		v.readOnly = spec.PersistentVolumeClaim.ReadOnly
-		v.dir, err = w.claimDir(spec.PersistentVolumeClaim.ClaimName)
-	case spec.Ephemeral != nil:
-		v.dir, err = w.claimDir(w.pod().Name + "-" + spec.Name)
+	case spec.PersistentVolumeClaim != nil || spec.Ephemeral != nil:
+		return w.mountClaim(ctx, spec, v.dir)
 	case spec.EmptyDir == nil: // it is projected, and may hold secrets
 		v.readOnly, err = true, w.volumes.mountMemory(v.dir, 0)
 	case spec.EmptyDir.Medium != corev1.StorageMediumMemory:
@@ -107,18 +106,35 @@ func makeSharedDir(path string) error {
 	return oci.MakeDir(path, fs.ModeSetgid|0o777)
 }
 
-// claimDir returns the directory of the volume that a claim is bound to.
-func (w *worker) claimDir(name string) (string, error) {
-	claim, err := w.core.PersistentVolumeClaims().Lister().PersistentVolumeClaims(w.pod().Namespace).Get(name)
+// mountClaim returns the volume of a claim. If a CSI stand-in fills it, the files are in memory at dir.
+func (w *worker) mountClaim(ctx context.Context, spec corev1.Volume, dir string) (volume, error) {
+	claim, err := w.core.PersistentVolumeClaims().Lister().PersistentVolumeClaims(w.pod().Namespace).Get(csi.ClaimName(w.pod(), spec))
 	if err != nil {
-		return "", err
+		return volume{}, err
 	}
+	if !csi.Fills(claim) {
+		dir, err = w.claimDir(claim)
+		return volume{dir, spec.PersistentVolumeClaim != nil && spec.PersistentVolumeClaim.ReadOnly}, err
+	}
+	content, err := w.cluster.Drivers.Publish(ctx, w.pod(), claim)
+	if err := errors.Join(err, w.volumes.mountMemory(dir, 0)); err != nil {
+		return volume{}, err
+	}
+	all := files{}
+	for name, data := range content {
+		all[name] = volumeutil.FileProjection{Data: data, Mode: 0o644}
+	}
+	return volume{dir, true}, w.writeFiles(dir, all)
+}
+
+// claimDir returns the directory of the volume that a claim is bound to.
+func (w *worker) claimDir(claim *corev1.PersistentVolumeClaim) (string, error) {
 	pv, err := w.core.PersistentVolumes().Lister().Get(claim.Spec.VolumeName)
 	if err != nil {
-		return "", fmt.Errorf("claim %s is not bound: %w", name, err)
+		return "", fmt.Errorf("claim %s is not bound: %w", claim.Name, err)
 	}
 	if pv.Annotations["pv.kubernetes.io/provisioned-by"] != cloud.Provisioner {
-		return "", fmt.Errorf("plane supports only volumes of its own provisioner; give claim %s the class %s", name, cloud.Class)
+		return "", fmt.Errorf("plane supports only volumes of its own provisioner; give claim %s the class %s", claim.Name, cloud.Class)
 	}
 	dir := filepath.Join(w.dir, "volumes", pv.Name)
 	return dir, makeSharedDir(dir)

@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/client-go/util/workqueue"
 
+	"github.com/armature-go/armature/plane/csi"
 	"github.com/armature-go/armature/plane/kubelet"
 )
 
@@ -114,6 +115,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 // newKubelet prepares the registered nodes to run containers.
 func newKubelet(ctx context.Context, cfg *rest.Config, o Options, cluster kubelet.Cluster) (_ *kubelet.Kubelet, err error) {
 	if o.Containers.APIServer, err = netip.ParseAddrPort(strings.TrimPrefix(cfg.Host, "https://")); err != nil {
+		return nil, err
+	}
+	if cluster.Drivers, err = csi.New(cfg, cluster.Now); err != nil {
 		return nil, err
 	}
 	cluster.Nodes = map[string]netip.Addr{}
