@@ -190,7 +190,7 @@ func TestSimulatedFactsEnd(t *testing.T) {
 		resource.Fact[*corev1.Secret](facts, types.NamespacedName{Namespace: "ns", Name: fmt.Sprint(asked)})
 		return nil, nil
 	})
-	if res := sim.Pass(); res.Ready.Reason != string(condition.Invalid) || asked != 5 {
+	if res := sim.Pass(); res.Ready.Reason != string(condition.Invalid) || asked != 10 {
 		t.Errorf("after %d rounds it is %v", asked, res.Ready)
 	}
 }

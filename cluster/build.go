@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
@@ -177,7 +178,7 @@ func (b *builder[T, C]) buildBudget(role *Role[C]) *policyv1.PodDisruptionBudget
 			spec.UnhealthyPodEvictionPolicy = new(policyv1.UnhealthyPodEvictionPolicyType(layer.UnhealthyPodEvictionPolicy))
 		}
 	}
-	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: b.owner.GetName() + "-" + role.Name, Labels: labels.Set{roleBudgetLabel: role.Name}}, Spec: spec}
+	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: b.owner.GetName() + "-" + role.Name, Labels: labels.Set{platform.RoleBudgetLabel: role.Name}}, Spec: spec}
 }
 
 // addClusterWarnings warns about roles that the spec leaves out, and object overrides without effect.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster/configfile"
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/object"
@@ -19,7 +20,7 @@ import (
 )
 
 // DefaultConfigDir is where pods find their generated files, unless the role says otherwise.
-const DefaultConfigDir = "/kubedoop/mount/config/"
+const DefaultConfigDir = platform.MountDir + "/config/"
 
 // Catalog is what a product declares for one cluster.
 type Catalog[C Config] struct {
@@ -85,6 +86,12 @@ type Derived struct {
 	ListenerClass string                                                         // used unless config has one
 	Reloadable    []string                                                       // mounted objects whose changes restart no pods, as in Secret/tls
 	Objects       []object.Object                                                // applied before the workload, and removed with the group
+
+	// The main container mounts these volumes. The role group waits for their classes and Secrets, and
+	// replaces its pods when such a Secret changes, and before an issued certificate expires.
+	SecretVolumes   []platform.SecretVolume
+	ListenerVolumes []platform.ListenerVolume
+	TLSSecrets      []string // Secrets that EditPod mounts, and that need a tls.key and a tls.crt that has not expired
 }
 
 // Validate returns all mistakes in the declarations. A pass calls it, and so can a product's tests.
@@ -158,3 +165,14 @@ func (r *Role[C]) findPort(name string) *corev1.ContainerPort {
 func (r *Role[C]) kind() *workload.Kind { return cmp.Or(r.Workload, workload.StatefulSet) }
 
 func (v DataVolume) name() string { return cmp.Or(v.Name, "data") }
+
+// AddPodEdit makes EditPod call a further function, after what it does so far.
+func (d *Derived) AddPodEdit(edit func(template *corev1.PodTemplateSpec, main *corev1.Container)) {
+	earlier := d.EditPod
+	d.EditPod = func(template *corev1.PodTemplateSpec, main *corev1.Container) {
+		if earlier != nil {
+			earlier(template, main)
+		}
+		edit(template, main)
+	}
+}

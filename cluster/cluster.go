@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/object"
@@ -130,18 +131,13 @@ const (
 	managedByLabel = "app.kubernetes.io/managed-by"
 )
 
-// Labels that mark objects with a fixed purpose.
-const (
-	metricsServiceLabel = "metrics.kubedoop.dev/service"
-	roleBudgetLabel     = "pdb.kubedoop.dev/role"
-	groupBudgetLabel    = "pdb.kubedoop.dev/role-group"
-	serviceSlotLabel    = "service.armature.dev/slot"
-)
+// serviceSlotLabel marks the client Service.
+const serviceSlotLabel = "service.armature.dev/slot"
 
 // withheldLabels are those that objects never inherit from the custom resource. With the last one,
 // kubectl apply --prune would delete them.
 var withheldLabels = []string{
-	metricsServiceLabel, roleBudgetLabel, groupBudgetLabel, serviceSlotLabel, roleLabel, groupLabel, versionLabel, "applyset.kubernetes.io/part-of",
+	platform.MetricsServiceLabel, platform.RoleBudgetLabel, platform.GroupBudgetLabel, serviceSlotLabel, roleLabel, groupLabel, versionLabel, "applyset.kubernetes.io/part-of",
 }
 
 // inventory is what a pass knows about a cluster before it asks the product.

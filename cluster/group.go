@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster/configfile"
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/merge"
@@ -40,6 +40,9 @@ type groupBuilder[T component.Owner, C Config] struct {
 	reloadable []string                  // keys whose changes restart no pods
 	trace      merge.Trace               // of the workload
 	warnings   map[string]string         // about the workload, by reason
+
+	volumes      platformVolumes
+	deferredWait error
 }
 
 // buildGroup takes a role group through its stages. If one fails, nothing of the group is applied.
@@ -51,10 +54,13 @@ func (b *builder[T, C]) buildGroup(role *Role[C], id groupID) (*componentBuilder
 	}
 	g.Suspend = b.isStopped(id.role)
 	g.addHooks(BeforeGroup, g.group)
-	for _, stage := range []func() error{g.foldConfig, g.setImage, g.derive, g.addFiles, g.addServices, g.addExtras, g.addWorkload, g.addMetricsService} {
+	for _, stage := range []func() error{g.foldConfig, g.setImage, g.derive, g.resolveVolumes, g.addFiles, g.addServices, g.addExtras, g.addWorkload, g.addMetricsService} {
 		if g.Err = stage(); g.Err != nil {
 			return g.componentBuilder, nil
 		}
+	}
+	if g.Err = g.deferredWait; g.Err != nil {
+		return g.componentBuilder, nil
 	}
 	g.addHooks(AfterGroup, g.group)
 	return g.componentBuilder, g.group
@@ -160,13 +166,6 @@ func omitPlainItems(items []corev1.KeyToPath) []corev1.KeyToPath {
 	return nil
 }
 
-// serviceTypes has the type of the client Service, by listener class.
-var serviceTypes = map[string]corev1.ServiceType{
-	"cluster-internal":  corev1.ServiceTypeClusterIP,
-	"external-unstable": corev1.ServiceTypeNodePort,
-	"external-stable":   corev1.ServiceTypeLoadBalancer,
-}
-
 func (g *groupBuilder[T, C]) addServices() error {
 	annotations := ptr.Deref(g.config.ServiceAnnotations, v1alpha1.ServiceAnnotations{})
 	headless := g.buildService(headlessSuffix, g.role.ServicePorts, annotations.Headless)
@@ -174,12 +173,12 @@ func (g *groupBuilder[T, C]) addServices() error {
 	if _, err := g.add(headless); err != nil || len(g.role.ServicePorts) == 0 {
 		return err
 	}
-	class := cmp.Or(ptr.Deref(g.config.ListenerClass, ""), g.derived.ListenerClass, "cluster-internal")
-	if serviceTypes[class] == "" {
-		g.warnings["UnknownListenerClass"] = "listener class " + class + " is treated as cluster-internal; known are " + strings.Join(slices.Sorted(maps.Keys(serviceTypes)), ", ")
-	}
 	client := g.buildService("", g.role.ServicePorts, annotations.Client)
-	client.Labels, client.Spec.Type = labels.Set{serviceSlotLabel: "client"}, cmp.Or(serviceTypes[class], corev1.ServiceTypeClusterIP)
+	client.Labels = labels.Set{serviceSlotLabel: "client"}
+	class := cmp.Or(ptr.Deref(g.config.ListenerClass, ""), g.derived.ListenerClass)
+	if err := g.deferWait(platform.ExposeService(g.facts, client, g.findConfigField("listenerClass"), class)); err != nil {
+		return err
+	}
 	_, err := g.add(client)
 	return err
 }
@@ -194,7 +193,7 @@ func (g *groupBuilder[T, C]) addMetricsService() error {
 	}
 	maps.Copy(annotations, ptr.Deref(g.config.ServiceAnnotations, v1alpha1.ServiceAnnotations{}).Metrics)
 	service := g.buildService(metricsSuffix, []string{g.role.MetricsPort}, annotations)
-	service.Labels = labels.Set{metricsServiceLabel: "true", "prometheus.io/scrape": "true"}
+	service.Labels = labels.Set{platform.MetricsServiceLabel: "true", "prometheus.io/scrape": "true"}
 	service.Spec.ClusterIP, service.Spec.Ports[0].Name = corev1.ClusterIPNone, "metrics"
 	_, err := g.add(service)
 	return err

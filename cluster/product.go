@@ -17,6 +17,9 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
+	listenersv1 "github.com/armature-go/armature/api/listeners/v1alpha1"
+	secretsv1 "github.com/armature-go/armature/api/secrets/v1alpha1"
+	"github.com/armature-go/armature/cluster/connection"
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/cluster/retire"
 	"github.com/armature-go/armature/cluster/webhook"
@@ -121,7 +124,7 @@ func New[T component.Owner, C Config](p Product[T, C]) (*Operator[T, C], error) 
 		errs = append(errs, errors.New("its custom resource needs the method RuntimeStatus"))
 	}
 	if p.AddToScheme != nil {
-		errs = append(errs, clientscheme.AddToScheme(o.scheme), p.AddToScheme(o.scheme))
+		errs = append(errs, clientscheme.AddToScheme(o.scheme), connection.AddToScheme(o.scheme), p.AddToScheme(o.scheme))
 		gvk, err := object.GVK(o.scheme, object.New[T]())
 		o.kind, errs = strings.ToLower(gvk.Kind), append(errs, err)
 	}
@@ -146,7 +149,7 @@ func MustNew[T component.Owner, C Config](p Product[T, C]) *Operator[T, C] {
 func (o *Operator[T, C]) Options() operator.Options {
 	opts := operator.Options{
 		Name:     o.product.Name + "-operator",
-		Scheme:   []func(*runtime.Scheme) error{o.product.AddToScheme},
+		Scheme:   []func(*runtime.Scheme) error{connection.AddToScheme, o.product.AddToScheme},
 		Webhooks: []operator.Webhook{operator.Validating(o.Validate)},
 		Controllers: []operator.Controller{operator.Definition[T]{
 			Components: o.buildOnceFactsAreKnown, Status: o.exportStatus, PausedBy: o.pausedBy, Forget: o.deleteMetrics, Kinds: o.kinds(),
@@ -182,7 +185,8 @@ func (o *Operator[T, C]) kinds() operator.Kinds {
 	if o.product.PodRules != nil {
 		owns = append(owns, &rbacv1.Role{}, &rbacv1.RoleBinding{})
 	}
-	kinds.Owns, kinds.Reads = append(owns, kinds.Owns...), slices.Concat([]object.Object{&corev1.Pod{}, &corev1.Secret{}}, kinds.Reads)
+	reads := []object.Object{&corev1.Pod{}, &corev1.Secret{}, &secretsv1.SecretClass{}, &listenersv1.ListenerClass{}}
+	kinds.Owns, kinds.Reads = append(owns, kinds.Owns...), slices.Concat(reads, kinds.Reads)
 	kinds.Finalizes, kinds.DeletesPods = true, true
 	return kinds
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/component"
@@ -22,10 +23,7 @@ import (
 	"github.com/armature-go/armature/resource"
 )
 
-const (
-	restarterLabel          = "restarter.kubedoop.dev/enable"
-	mainContainerAnnotation = "kubectl.kubernetes.io/default-container"
-)
+const mainContainerAnnotation = "kubectl.kubernetes.io/default-container"
 
 // securityFor returns the security contexts of a cluster. It knows OpenShift by a ConfigMap that
 // every namespace has there, which takes no further permission.
@@ -59,6 +57,7 @@ func (g *groupBuilder[T, C]) addWorkload() error {
 	if err != nil {
 		return toInvalidError(err)
 	}
+	followRenewal := g.prepareRenewal(template)
 	spec.Template = *template
 	built := g.role.kind().Build(spec)
 	prepared, err := g.prepare(built, func(patched object.Object) *merge.Error {
@@ -73,6 +72,7 @@ func (g *groupBuilder[T, C]) addWorkload() error {
 	}
 	g.setScalingOptions(managed, workload.ViewOf(prepared.obj))
 	g.setRestartOptions(managed, prepared.obj)
+	followRenewal(managed)
 	g.workloadKey = prepared.key
 	return nil
 }
@@ -101,6 +101,7 @@ func (g *groupBuilder[T, C]) buildWorkloadSpec() (workload.Spec, error) {
 	for _, v := range g.role.DataVolumes {
 		spec.Claims = append(spec.Claims, buildClaimTemplate(v, ptr.Deref(g.config.Resources, v1alpha1.Resources{})))
 	}
+	spec.Claims = append(spec.Claims, g.volumes.claims...)
 	return spec, nil
 }
 
@@ -145,7 +146,7 @@ func (g *groupBuilder[T, C]) setRestartOptions(managed *resource.Managed[object.
 		managed.ReplaceStuckPods()
 	}
 	live := g.findWorkload(g.id)
-	byRestarter := isSet && (desired.GetLabels()[restarterLabel] == "true" || live != nil && live.GetLabels()[restarterLabel] == "true")
+	byRestarter := isSet && (desired.GetLabels()[platform.RestarterLabel] == "true" || live != nil && live.GetLabels()[platform.RestarterLabel] == "true")
 	if len(g.role.kind().Strategies) > 0 && ptr.Deref(g.config.RestartOnConfigChange, true) && !byRestarter {
 		managed.RestartOnChangeOf(func(kind, name, key string) bool {
 			isReloadable := name == desired.GetName() && slices.Contains(g.reloadable, key)
@@ -177,6 +178,7 @@ func (g *groupBuilder[T, C]) buildTemplate(mainName string) (*corev1.PodTemplate
 		template.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: g.image.PullSecret}}
 	}
 	main := g.buildMainContainer(mainName)
+	template.Spec.Volumes, main.VolumeMounts = append(template.Spec.Volumes, g.volumes.ephemeral...), append(main.VolumeMounts, g.volumes.mounts...)
 	if g.derived.EditPod != nil {
 		g.derived.EditPod(template, main)
 		template, main = template.DeepCopy(), main.DeepCopy() // the product may give the same values to all clusters

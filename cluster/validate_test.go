@@ -180,7 +180,7 @@ func TestWarnings(t *testing.T) {
 		{given{role: linux, group: "config: {reset: [affinity]}"}, ""},
 		{given{role: "config: {reset: [affinity], " + onLinux + "}"}, ""},
 		{given{group: "config: {logging: {enableVectorAgent: true}}"}, "spec.db.roleGroups[a].config.logging has no effect yet; change the product's log settings with configOverrides"},
-		{given{group: "config: {listenerClass: mine}"}, "listener class mine is treated as cluster-internal; known are cluster-internal, external-stable, external-unstable"},
+		{given{group: "config: {listenerClass: mine}"}, ""}, // admission cannot know whether it exists
 		{given{spec: "objectOverrides: [{kind: Service, metadata: {name: none}}]"}, "spec.objectOverrides[0] has no effect: the cluster has no Service none"},
 		{given{group: "config: {resources: {storage: {capacity: 20Gi}}}"}, storage},
 		{given{group: "config: {growStorage: true, resources: {storage: {capacity: 20Gi}}}"}, ""},

@@ -23,7 +23,7 @@ import (
 )
 
 // maxRounds is how often components may ask for facts that depend on other facts.
-const maxRounds = 5
+const maxRounds = 10
 
 // Func returns the components of an owner. It depends on nothing but its arguments.
 type Func func(owner component.Owner, facts *resource.Facts) ([]component.Component, error)

@@ -1,13 +1,16 @@
 package manifest
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/armature-go/armature/api/crd"
 	"github.com/armature-go/armature/internal/crds"
 	"github.com/armature-go/armature/internal/spec"
 	"github.com/armature-go/armature/kind"
@@ -42,7 +45,8 @@ type offlineMapper struct {
 
 func newOfflineMapper(op *spec.Operator) (*offlineMapper, error) {
 	all, err := crds.Read(op.CRDs)
-	return &offlineMapper{definitions: all, kinds: op.KindTable()}, err
+	platform, platformErr := crds.Read([]fs.FS{crd.FS}) // products read these kinds, and do not install them
+	return &offlineMapper{definitions: append(all, platform...), kinds: op.KindTable()}, errors.Join(err, platformErr)
 }
 
 // mapping returns what discovery would say about the kind. It uses the definition of a custom

@@ -25,9 +25,15 @@ type Config struct { //nolint:recvcheck // values need Common, and the generated
 	Resources         *Resources `json:"resources,omitempty" merge:"deep"`
 	PriorityClassName *string    `json:"priorityClassName,omitempty"`
 
-	// Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-	// external-stable (LoadBalancer).
+	// The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+	// external-unstable (NodePort) and external-stable (LoadBalancer).
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$`
 	ListenerClass *string `json:"listenerClass,omitempty"`
+
+	// How long the certificates from a SecretClass are valid, as in 168h. Pods restart to renew them.
+	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?(s|m|h))+$`
+	CertificateLifetime *string `json:"certificateLifetime,omitempty"`
 
 	ServiceAnnotations *ServiceAnnotations `json:"serviceAnnotations,omitempty" merge:"deep"`
 	UpdateStrategy     *UpdateStrategy     `json:"updateStrategy,omitempty" merge:"atomic"`

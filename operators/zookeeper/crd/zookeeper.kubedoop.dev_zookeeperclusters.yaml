@@ -144,6 +144,11 @@ spec:
                           one as a whole; {} removes that.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        description: How long the certificates from a SecretClass
+                          are valid, as in 168h. Pods restart to renew them.
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         description: How long a pod may take to end; 30s unless the
                           product says otherwise.
@@ -155,8 +160,10 @@ spec:
                         type: boolean
                       listenerClass:
                         description: |-
-                          Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                          external-stable (LoadBalancer).
+                          The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                          external-unstable (NodePort) and external-stable (LoadBalancer).
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         description: Logging has the log levels of containers. Operators
@@ -528,6 +535,11 @@ spec:
                                 one as a whole; {} removes that.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              description: How long the certificates from a SecretClass
+                                are valid, as in 168h. Pods restart to renew them.
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               description: How long a pod may take to end; 30s unless
                                 the product says otherwise.
@@ -539,8 +551,10 @@ spec:
                               type: boolean
                             listenerClass:
                               description: |-
-                                Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                                external-stable (LoadBalancer).
+                                The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                                external-unstable (NodePort) and external-stable (LoadBalancer).
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               description: Logging has the log levels of containers.

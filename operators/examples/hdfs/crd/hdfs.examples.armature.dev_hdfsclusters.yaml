@@ -51,12 +51,17 @@ spec:
                       affinity:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                         type: string
                       growStorage:
                         type: boolean
                       listenerClass:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         properties:
@@ -359,12 +364,17 @@ spec:
                             affinity:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                               type: string
                             growStorage:
                               type: boolean
                             listenerClass:
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               properties:
@@ -678,12 +688,17 @@ spec:
                       affinity:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                         type: string
                       growStorage:
                         type: boolean
                       listenerClass:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         properties:
@@ -986,12 +1001,17 @@ spec:
                             affinity:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                               type: string
                             growStorage:
                               type: boolean
                             listenerClass:
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               properties:
@@ -1278,12 +1298,17 @@ spec:
                       affinity:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                         type: string
                       growStorage:
                         type: boolean
                       listenerClass:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         properties:
@@ -1586,12 +1611,17 @@ spec:
                             affinity:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                               type: string
                             growStorage:
                               type: boolean
                             listenerClass:
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               properties:

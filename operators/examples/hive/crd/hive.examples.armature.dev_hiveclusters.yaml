@@ -85,12 +85,17 @@ spec:
                       affinity:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                         type: string
                       growStorage:
                         type: boolean
                       listenerClass:
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         properties:
@@ -393,12 +398,17 @@ spec:
                             affinity:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$
                               type: string
                             growStorage:
                               type: boolean
                             listenerClass:
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               properties:
