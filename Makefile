@@ -57,6 +57,13 @@ $(ARMATURE_TRINO)/bin:
 	@echo 'Fetching trino-server 434, OpenJDK 17 and Python from conda-forge: 1.0 GB, and 1.5 GB in $(ARMATURE_TRINO)'
 	micromamba create -y -q -p '$(ARMATURE_TRINO)' --override-channels -c conda-forge trino-server=434 openjdk=17 python=3.11
 
+export ARMATURE_SEAWEEDFS ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/armature/seaweedfs
+
+.PHONY: seaweedfs
+seaweedfs: $(ARMATURE_SEAWEEDFS)/bin ## fetch the S3 server of Trino's test from conda-forge
+$(ARMATURE_SEAWEEDFS)/bin:
+	micromamba create -y -q -p '$(ARMATURE_SEAWEEDFS)' --override-channels -c conda-forge seaweedfs=4.18
+
 # Debian's Alertmanager has no url_file yet, and go install of a newer one than this lacks its web page.
 ALERTMANAGER ?= bin/alertmanager
 bin/alertmanager:
@@ -69,6 +76,7 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 # --- tests
 
 FUZZED := compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
+FUZZED += cluster/connection/FuzzJDBCURL
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
 # share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
@@ -85,7 +93,7 @@ RACED := ./operator/... ./armaturetest/... ./component/... ./external/... ./inte
 SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operators/webapp ./kind ./apply
 
 # Packages of the root module whose tests run real containers. Like plane, each has the machine to itself.
-CONTAINERS := $(wildcard ./operators/zookeeper ./operators/trino ./operators/terdut/demo)
+CONTAINERS := $(wildcard ./cluster/acceptance/volumes ./operators/zookeeper ./operators/trino ./operators/terdut/demo)
 
 PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS)),$(shell go list ./...)))
 
@@ -171,6 +179,7 @@ generated: bin/fresh bin/controller-gen ## is what generators make checked in?
 .PHONY: generate
 generate: bin/controller-gen ## deep copies and CRDs
 	bin/controller-gen object paths=./api/...
+	bin/controller-gen crd paths='./api/authentication/...;./api/database/...;./api/listeners/...;./api/s3/...;./api/secrets/...' output:crd:dir=api/crd
 	bin/controller-gen object crd:maxDescLen=0 paths=./cluster/acceptance/internal/testapi output:crd:dir=cluster/acceptance/testdata
 	bin/controller-gen object crd paths=./operators/webapp/... output:crd:dir=operators/webapp/crd
 	for p in zookeeper trino; do bin/controller-gen object crd paths=./operators/$$p/v1alpha1 output:crd:dir=operators/$$p/crd; done

@@ -1,13 +1,10 @@
 package trino
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/cluster"
@@ -28,9 +25,6 @@ var jvmOptions = []struct {
 	{436, math.MaxInt, "-XX:+EnableDynamicAgentLoading"},              // Java 21 and later
 }
 
-// connectors are the names of the connectors that differ from the type of their catalog.
-var connectors = map[string]string{"delta": "delta_lake"}
-
 func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Derived, error) {
 	var version int
 	if _, err := fmt.Sscanf(g.Image.Version, "%d", &version); err != nil || version < oldestVersion {
@@ -47,26 +41,9 @@ func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Deri
 	if g.Role == workers { // the default refuses the request to shut down
 		derived.Files = append(derived.Files, configfile.File{Path: "access-control.properties", Values: map[string]any{"access-control.name": "allow-all"}})
 	}
-	for _, catalog := range c.Owner.Spec.Catalogs {
-		values := map[string]any{"connector.name": cmp.Or(connectors[catalog.Type], catalog.Type)}
-		for key, value := range catalog.Properties {
-			values[key] = value
-		}
-		derived.Files = append(derived.Files, configfile.File{Path: "catalog/" + catalog.Name + ".properties", Values: values, Format: configfile.Properties{ASCII: true}})
-	}
-	name := c.Owner.Spec.ClusterConfig.TLSSecretName
-	if name == "" {
-		return derived, nil
-	}
-	derived.EditPod = func(template *corev1.PodTemplateSpec, main *corev1.Container) {
-		template.Spec.Volumes = append(template.Spec.Volumes, corev1.Volume{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: name}}})
-		main.VolumeMounts = append(main.VolumeMounts, corev1.VolumeMount{Name: "tls", MountPath: tlsDir, ReadOnly: true})
-	}
-	secret, exists := resource.Fact[*corev1.Secret](facts, types.NamespacedName{Namespace: g.Namespace, Name: name})
-	if exists && (len(secret.Data[corev1.TLSCertKey]) == 0 || len(secret.Data[corev1.TLSPrivateKeyKey]) == 0) {
-		return derived, &condition.WaitError{Message: "waiting for tls.crt and tls.key in Secret " + name}
-	}
-	return derived, nil
+	addCertificate(c, g, &derived)
+	err := addCatalogs(c, facts, &derived)
+	return derived, err
 }
 
 func deriveServerProperties(c *trinoCluster, g *group) map[string]any {
@@ -101,7 +78,7 @@ func discoveryHost(c *trinoCluster, g *group) string {
 	switch {
 	case g.Role == coordinators: // its Service has no endpoint until it has announced itself
 		return "${ENV:POD_NAME}"
-	case c.Owner.Spec.ClusterConfig.TLSSecretName != "": // the certificates that nodes make for each other name the addresses of pods
+	case hasTLS(c): // the certificates that nodes make for each other name the addresses of pods
 		return coordinator.HeadlessHost()
 	default:
 		return coordinator.Host()

@@ -28,13 +28,13 @@ func (h *hooks) declare() []cluster.Hook[config] {
 	}
 }
 
-func (h *hooks) newClient(address string) *Client {
-	return NewClient(address, h.cluster.Groups[coordinators][0].Host(), h.authority)
+func (h *hooks) newCoordinatorClient() *Client {
+	return NewClient(coordinatorURL(h.cluster), serverName(h.cluster, h.cluster.Groups[coordinators][0]), h.authority)
 }
 
 // checkWorkers asks the coordinator how many workers have joined it.
 func (h *hooks) checkWorkers(ctx context.Context, scope *cluster.Scope[config]) error {
-	active, err := h.newClient(coordinatorURL(h.cluster)).Query(ctx, "select node_id from system.runtime.nodes where state = 'active' and not coordinator")
+	active, err := h.newCoordinatorClient().Query(ctx, "select node_id from system.runtime.nodes where state = 'active' and not coordinator")
 	if err != nil && !errors.Is(err, errNoWorkers) {
 		return ignoreLogin(err)
 	}
@@ -56,7 +56,7 @@ func (h *hooks) countWantedWorkers() (n int) {
 
 // checkCatalogs asks the coordinator which catalogs it has loaded.
 func (h *hooks) checkCatalogs(ctx context.Context, scope *cluster.Scope[config]) error {
-	loaded, err := h.newClient(coordinatorURL(h.cluster)).Query(ctx, "select catalog_name from system.metadata.catalogs where catalog_name <> 'system'")
+	loaded, err := h.newCoordinatorClient().Query(ctx, "select catalog_name from system.metadata.catalogs where catalog_name <> 'system'")
 	if errors.Is(err, errNoWorkers) {
 		if h.countWantedWorkers() == 0 {
 			return nil
@@ -84,7 +84,7 @@ func (h *hooks) shutDownWorkers(ctx context.Context, scope *cluster.Scope[config
 	var requests sync.WaitGroup
 	for i, host := range hosts {
 		requests.Go(func() {
-			err := h.newClient(endpointOf(h.cluster, workers).url(host)).ShutDown(ctx)
+			err := NewClient(endpointOf(h.cluster, workers).url(host), serverName(h.cluster, scope.Groups[0]), h.authority).ShutDown(ctx)
 			if _, unreachable := errors.AsType[*url.Error](err); !unreachable {
 				errs[i] = ignoreLogin(err)
 			}

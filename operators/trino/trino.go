@@ -10,13 +10,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
 	clusterv1 "github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster"
+	"github.com/armature-go/armature/cluster/connection"
+	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/operator"
@@ -38,7 +38,7 @@ const (
 	workers      = "workers"
 
 	configDir = "/etc/trino"
-	tlsDir    = "/kubedoop/tls"
+	tlsDir    = platform.RootDir + "/" + tlsVolume
 	keystore  = "/tmp/keystore.pem"
 )
 
@@ -47,7 +47,7 @@ func Product() cluster.Product[*v1alpha1.TrinoCluster, config] {
 	return cluster.Product[*v1alpha1.TrinoCluster, config]{
 		Name: "trino", AddToScheme: v1alpha1.AddToScheme, CRDs: crds,
 		Image: clusterv1.Image{Repo: "quay.io/zncdatadev", ProductVersion: "476", KubedoopVersion: "0.0.0-dev"},
-		Kinds: operator.Kinds{Owns: []object.Object{&corev1.Secret{}}},
+		Kinds: operator.Kinds{Owns: []object.Object{&corev1.Secret{}}, Reads: connection.Kinds()},
 		Spec: func(t *v1alpha1.TrinoCluster) cluster.Spec[config] {
 			roles := map[string]*clusterv1.RoleOf[config]{coordinators: clusterv1.AsRole(&t.Spec.Coordinators.Role)}
 			if t.Spec.Workers != nil {
@@ -71,14 +71,9 @@ func declareRoles(c *trinoCluster, facts *resource.Facts) (cluster.Catalog[confi
 	if ptr.Deref(c.Owner.Spec.Coordinators.DiscoveryEnabled, true) {
 		catalog.Discovery = map[string]string{"TRINO": coordinatorURL(c)}
 	}
-	checks := &hooks{cluster: c}
-	if name := c.Owner.Spec.ClusterConfig.TLSSecretName; name != "" {
-		catalog.Dependencies = []object.Object{&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}}}
-		if secret, ok := resource.Fact[*corev1.Secret](facts, types.NamespacedName{Namespace: c.Owner.Namespace, Name: name}); ok {
-			checks.authority = secret.Data["ca.crt"]
-		}
+	if authority, known := findAuthority(c, facts); known {
+		catalog.Hooks = (&hooks{cluster: c, authority: authority}).declare()
 	}
-	catalog.Hooks = checks.declare()
 	return catalog, nil
 }
 
@@ -140,7 +135,7 @@ func endpointOf(c *trinoCluster, role string) endpoint {
 	if role == workers {
 		nodes = ptr.Deref(c.Owner.Spec.Workers, v1alpha1.Nodes{})
 	}
-	if c.Owner.Spec.ClusterConfig.TLSSecretName != "" {
+	if hasTLS(c) {
 		return endpoint{"https", cmp.Or(nodes.HTTPSPort, 8443)}
 	}
 	return endpoint{"http", cmp.Or(nodes.HTTPPort, 8080)}
@@ -149,7 +144,7 @@ func endpointOf(c *trinoCluster, role string) endpoint {
 func (e endpoint) url(host string) string { return fmt.Sprintf("%s://%s:%d", e.scheme, host, e.port) }
 
 func coordinatorURL(c *trinoCluster) string {
-	return endpointOf(c, coordinators).url(c.Groups[coordinators][0].Host())
+	return endpointOf(c, coordinators).url(serverName(c, c.Groups[coordinators][0]))
 }
 
 // internalSecretName names the Secret by which the nodes know each other.

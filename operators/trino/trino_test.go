@@ -17,8 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/armature-go/armature/api/crd"
 	"github.com/armature-go/armature/armaturetest"
 	"github.com/armature-go/armature/cluster"
+	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/operators/internal/producttest"
 	"github.com/armature-go/armature/operators/trino"
 	"github.com/armature-go/armature/operators/trino/v1alpha1"
@@ -37,7 +39,11 @@ func renderSample(t *testing.T, spec string) string {
 	t.Helper()
 	sample := producttest.ReadFile[*v1alpha1.TrinoCluster](t, "sample.yaml", "data")
 	must(t, yaml.UnmarshalStrict([]byte(spec), &sample.Spec))
-	world := armaturetest.World{Scheme: armaturetest.Scheme(t, v1alpha1.AddToScheme)}
+	chain, key, err := cert.GenerateSelfSignedCertKey("sales", nil, nil)
+	must(t, err)
+	world := armaturetest.World{Scheme: armaturetest.Scheme(t, product.Options().Scheme...), Objects: []object.Object{
+		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tls"}, Data: map[string][]byte{"tls.crt": chain, "tls.key": key}},
+	}}
 	components, err := product.Components(sample, world.Facts(t))
 	must(t, err)
 	return world.Render(t, components...)
@@ -108,36 +114,36 @@ func TestTrinoAnswersOverHTTPS(t *testing.T) {
 		t.Skip("needs Trino 434 in $ARMATURE_TRINO, which make trino fetches")
 	}
 	image := "quay.io/zncdatadev/trino=" + dir + ":/opt/trino,env=PATH=/opt/trino/opt/trino-server/bin:/opt/trino/bin:/usr/bin:/bin"
-	armaturetest.RunWithContainers(t, []string{image}, func(server *armaturetest.Cluster) {
+	armaturetest.RunWithContainers(t, append(findSourceImages(t), image), func(server *armaturetest.Cluster) {
+		server.InstallCRDs(t, crd.FS)
 		namespace := producttest.StartOperator(t, server, product.Options())
-		host := "sales-coordinators-default." + namespace + ".svc"
-		chain, key, err := cert.GenerateSelfSignedCertKey(host, nil, nil)
-		must(t, err)
+		host := "sales-coordinators-default." + namespace + ".svc.cluster.local"
 		c, sales := server.Client(t, v1alpha1.AddToScheme), producttest.ReadFile[*v1alpha1.TrinoCluster](t, "demo/cluster.yaml", namespace)
-		sales.Spec.ClusterConfig.TLSSecretName = "tls"
+		chain := startSources(t, c, namespace)
+		useConnections(sales)
 		sales.Spec.Coordinators.ConfigOverrides["config.properties"]["query.max-run-time"] = "7m"
 		sales.Spec.Catalogs = append(sales.Spec.Catalogs, v1alpha1.Catalog{Name: "slow", Type: "blackhole"})
 		delete(sales.Spec.Workers.RoleGroups, "spare")
 		must(t, c.Create(t.Context(), sales))
-		armaturetest.AwaitCondition(t, c, sales, metav1.Condition{Type: "Waiting", Reason: "DependencyMissing", Message: "Secret tls"})
-		must(t, c.Create(t.Context(), &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "tls"}, Data: map[string][]byte{"tls.crt": chain, "tls.key": key, "ca.crt": chain},
-		}))
 		armaturetest.Eventually(t, producttest.Timeout, func() string { return producttest.CheckReady(t, c, sales) })
-		if s := sales.Status; s.RegisteredWorkers == nil || *s.RegisteredWorkers != 1 || fmt.Sprint(s.CatalogsReady) != "[slow tpch]" {
+		if s := sales.Status; s.RegisteredWorkers == nil || *s.RegisteredWorkers != 1 || fmt.Sprint(s.CatalogsReady) != "[lake shop slow tpch]" {
 			t.Errorf("status: %+v", s)
 		}
 
 		sql := trino.NewClient("https://"+host+":8443", host, chain)
 		awaitRows(t, sql, "select 1", "[1]")
 		awaitRows(t, sql, "select count(*) from tpch.tiny.nation", "[25]")
+		awaitRows(t, sql, "select sum(n) from shop.public.orders", "[5050]")
+		awaitRows(t, sql, "create schema if not exists lake.archive", "[] <nil>")
+		awaitRows(t, sql, "create table lake.archive.orders as select * from shop.public.orders", "[100]")
+		awaitRows(t, sql, `select sum(n), min("$path") from lake.archive.orders`, "[5050 s3://lake/tables/archive/orders/")
 		awaitRows(t, sql, "show session like 'query_max_run_time'", "[query_max_run_time 7.00m")
 		if _, err := trino.NewClient("https://"+host+":8443", host, nil).Query(t.Context(), "select 1"); !strings.Contains(fmt.Sprint(err), "unknown authority") {
 			t.Errorf("without the authority: %v", err)
 		}
 		server.AssertQuiet(t, "trino-operator", namespace)
 
-		_, err = sql.Query(t.Context(), "create table slow.default.t (n int) with (split_count = 1, pages_per_split = 25, rows_per_page = 1, page_processing_delay = '1s')")
+		_, err := sql.Query(t.Context(), "create table slow.default.t (n int) with (split_count = 1, pages_per_split = 25, rows_per_page = 1, page_processing_delay = '1s')")
 		must(t, err)
 		answer := make(chan string, 1)
 		go func() { // longer than both grace periods of the worker

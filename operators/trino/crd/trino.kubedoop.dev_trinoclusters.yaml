@@ -71,6 +71,127 @@ spec:
                 items:
                   description: Catalog is a data source.
                   properties:
+                    database:
+                      description: The database that the catalog shows.
+                      properties:
+                        inline:
+                          description: DatabaseConnectionSpec says how to reach a
+                            database.
+                          properties:
+                            credentials:
+                              description: They have the keys username and password.
+                              properties:
+                                scope:
+                                  description: Scope says whom a secret identifies.
+                                    It chooses the names in a certificate, or among
+                                    Secrets.
+                                  properties:
+                                    listenerVolumes:
+                                      description: Names of the pod's listener volumes.
+                                      items:
+                                        pattern: ^[^,=]+$
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    node:
+                                      type: boolean
+                                    pod:
+                                      type: boolean
+                                    services:
+                                      description: Names of Services.
+                                      items:
+                                        pattern: ^[^,=]+$
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                secretClass:
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - secretClass
+                              type: object
+                            database:
+                              maxLength: 64
+                              type: string
+                            driver:
+                              description: Driver is a kind of database server.
+                              enum:
+                              - mysql
+                              - postgres
+                              - mariadb
+                              type: string
+                            host:
+                              description: A DNS name or an IP address, without scheme
+                                and port.
+                              maxLength: 253
+                              pattern: ^([-a-zA-Z0-9.]+|[0-9a-fA-F.]*:[0-9a-fA-F.]*:[0-9a-fA-F.:]*)$
+                              type: string
+                            port:
+                              description: By default the usual one of the driver.
+                              format: int32
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            tls:
+                              description: Without it the connection is not encrypted.
+                              properties:
+                                verification:
+                                  description: By default the client trusts public
+                                    authorities.
+                                  properties:
+                                    none:
+                                      description: Empty is a choice without settings.
+                                      type: object
+                                    server:
+                                      description: ServerVerification checks the issuer
+                                        and the name in the certificate.
+                                      properties:
+                                        caCert:
+                                          description: CACert is the ca.crt of a SecretClass,
+                                            or the public authorities.
+                                          properties:
+                                            secretClass:
+                                              maxLength: 253
+                                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                              type: string
+                                            webPki:
+                                              description: Empty is a choice without
+                                                settings.
+                                              type: object
+                                          type: object
+                                          x-kubernetes-validations:
+                                          - message: exactly one of the fields in
+                                              [secretClass webPki] must be set
+                                            rule: (has(self.secretClass)?1:0)+(has(self.webPki)?1:0)
+                                              == 1
+                                      required:
+                                      - caCert
+                                      type: object
+                                  type: object
+                                  x-kubernetes-validations:
+                                  - message: exactly one of the fields in [none server]
+                                      must be set
+                                    rule: (has(self.none)?1:0)+(has(self.server)?1:0)
+                                      == 1
+                              type: object
+                          required:
+                          - credentials
+                          - driver
+                          - host
+                          type: object
+                        reference:
+                          description: The name of a DatabaseConnection, or namespace/name.
+                          maxLength: 317
+                          pattern: ^([-a-z0-9]+/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          type: string
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of the fields in [reference inline] must
+                          be set
+                        rule: (has(self.reference)?1:0)+(has(self.inline)?1:0) ==
+                          1
                     name:
                       maxLength: 64
                       pattern: ^[a-z][a-z0-9_]{0,63}$
@@ -83,14 +204,135 @@ spec:
                       additionalProperties:
                         type: string
                       description: |-
-                        Properties of the connector. They stand in a ConfigMap: for a password write ${ENV:NAME}, and
-                        set that variable from a Secret in podOverrides.
+                        Properties of the connector; they win over those from database and s3. They stand in a
+                        ConfigMap: for a password write ${ENV:NAME}, and set that variable from a Secret in podOverrides.
                       type: object
+                    s3:
+                      description: The object store that has the files of the tables.
+                      properties:
+                        inline:
+                          description: S3ConnectionSpec says how to reach an object
+                            store.
+                          properties:
+                            credentials:
+                              description: They have the keys ACCESS_KEY and SECRET_KEY.
+                              properties:
+                                scope:
+                                  description: Scope says whom a secret identifies.
+                                    It chooses the names in a certificate, or among
+                                    Secrets.
+                                  properties:
+                                    listenerVolumes:
+                                      description: Names of the pod's listener volumes.
+                                      items:
+                                        pattern: ^[^,=]+$
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    node:
+                                      type: boolean
+                                    pod:
+                                      type: boolean
+                                    services:
+                                      description: Names of Services.
+                                      items:
+                                        pattern: ^[^,=]+$
+                                        type: string
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  type: object
+                                secretClass:
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  type: string
+                              required:
+                              - secretClass
+                              type: object
+                            host:
+                              description: A DNS name or an IP address, without scheme
+                                and port.
+                              maxLength: 253
+                              pattern: ^([-a-zA-Z0-9.]+|[0-9a-fA-F.]*:[0-9a-fA-F.]*:[0-9a-fA-F.:]*)$
+                              type: string
+                            pathStyle:
+                              default: false
+                              description: Whether the bucket is part of the path
+                                instead of the host name. Most self-hosted stores
+                                need it.
+                              type: boolean
+                            port:
+                              description: By default 80, or 443 with TLS.
+                              format: int32
+                              maximum: 65535
+                              minimum: 0
+                              type: integer
+                            region:
+                              default: us-east-1
+                              pattern: ^[-_a-zA-Z0-9]+$
+                              type: string
+                            tls:
+                              description: Without it the connection is not encrypted.
+                              properties:
+                                verification:
+                                  description: By default the client trusts public
+                                    authorities.
+                                  properties:
+                                    none:
+                                      description: Empty is a choice without settings.
+                                      type: object
+                                    server:
+                                      description: ServerVerification checks the issuer
+                                        and the name in the certificate.
+                                      properties:
+                                        caCert:
+                                          description: CACert is the ca.crt of a SecretClass,
+                                            or the public authorities.
+                                          properties:
+                                            secretClass:
+                                              maxLength: 253
+                                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                              type: string
+                                            webPki:
+                                              description: Empty is a choice without
+                                                settings.
+                                              type: object
+                                          type: object
+                                          x-kubernetes-validations:
+                                          - message: exactly one of the fields in
+                                              [secretClass webPki] must be set
+                                            rule: (has(self.secretClass)?1:0)+(has(self.webPki)?1:0)
+                                              == 1
+                                      required:
+                                      - caCert
+                                      type: object
+                                  type: object
+                                  x-kubernetes-validations:
+                                  - message: exactly one of the fields in [none server]
+                                      must be set
+                                    rule: (has(self.none)?1:0)+(has(self.server)?1:0)
+                                      == 1
+                              type: object
+                          required:
+                          - credentials
+                          - host
+                          type: object
+                        reference:
+                          description: The name of an S3Connection, or namespace/name.
+                          maxLength: 317
+                          pattern: ^([-a-z0-9]+/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          type: string
+                      type: object
+                      x-kubernetes-validations:
+                      - message: exactly one of the fields in [reference inline] must
+                          be set
+                        rule: (has(self.reference)?1:0)+(has(self.inline)?1:0) ==
+                          1
                     type:
                       enum:
                       - hive
                       - iceberg
                       - kafka
+                      - mariadb
                       - mysql
                       - postgresql
                       - delta
@@ -104,6 +346,12 @@ spec:
                   - name
                   - type
                   type: object
+                  x-kubernetes-validations:
+                  - message: only the types mariadb, mysql and postgresql take a database
+                    rule: '!has(self.database) || self.type in [''mariadb'', ''mysql'',
+                      ''postgresql'']'
+                  - message: only the types delta, hive and iceberg take s3
+                    rule: '!has(self.s3) || self.type in [''delta'', ''hive'', ''iceberg'']'
                 maxItems: 1024
                 type: array
                 x-kubernetes-list-map-keys:
@@ -112,6 +360,12 @@ spec:
               clusterConfig:
                 description: ClusterConfig has the settings that all nodes share.
                 properties:
+                  tlsSecretClass:
+                    description: Like tlsSecretName, but a SecretClass gives each
+                      node its certificate.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
                   tlsSecretName:
                     description: |-
                       Name of a Secret with tls.crt, tls.key and, unless the issuer is public, ca.crt. With it all
@@ -119,6 +373,11 @@ spec:
                     maxLength: 253
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: at most one of the fields in [tlsSecretName tlsSecretClass]
+                    may be set
+                  rule: (has(self.tlsSecretName)?1:0)+(has(self.tlsSecretClass)?1:0)
+                    <= 1
               clusterOperation:
                 description: Pauses or stops the cluster.
                 properties:
@@ -150,6 +409,11 @@ spec:
                           one as a whole; {} removes that.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        description: How long the certificates from a SecretClass
+                          are valid, as in 168h. Pods restart to renew them.
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         description: How long a pod may take to end; 30s unless the
                           product says otherwise.
@@ -168,8 +432,10 @@ spec:
                         type: integer
                       listenerClass:
                         description: |-
-                          Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                          external-stable (LoadBalancer).
+                          The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                          external-unstable (NodePort) and external-stable (LoadBalancer).
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         description: Logging has the log levels of containers. Operators
@@ -569,6 +835,11 @@ spec:
                                 one as a whole; {} removes that.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              description: How long the certificates from a SecretClass
+                                are valid, as in 168h. Pods restart to renew them.
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               description: How long a pod may take to end; 30s unless
                                 the product says otherwise.
@@ -587,8 +858,10 @@ spec:
                               type: integer
                             listenerClass:
                               description: |-
-                                Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                                external-stable (LoadBalancer).
+                                The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                                external-unstable (NodePort) and external-stable (LoadBalancer).
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               description: Logging has the log levels of containers.
@@ -1008,6 +1281,11 @@ spec:
                           one as a whole; {} removes that.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      certificateLifetime:
+                        description: How long the certificates from a SecretClass
+                          are valid, as in 168h. Pods restart to renew them.
+                        pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                        type: string
                       gracefulShutdownTimeout:
                         description: How long a pod may take to end; 30s unless the
                           product says otherwise.
@@ -1026,8 +1304,10 @@ spec:
                         type: integer
                       listenerClass:
                         description: |-
-                          Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                          external-stable (LoadBalancer).
+                          The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                          external-unstable (NodePort) and external-stable (LoadBalancer).
+                        maxLength: 253
+                        pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
                         description: Logging has the log levels of containers. Operators
@@ -1422,6 +1702,11 @@ spec:
                                 one as a whole; {} removes that.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            certificateLifetime:
+                              description: How long the certificates from a SecretClass
+                                are valid, as in 168h. Pods restart to renew them.
+                              pattern: ^([0-9]+(\.[0-9]+)?(s|m|h))+$
+                              type: string
                             gracefulShutdownTimeout:
                               description: How long a pod may take to end; 30s unless
                                 the product says otherwise.
@@ -1440,8 +1725,10 @@ spec:
                               type: integer
                             listenerClass:
                               description: |-
-                                Who reaches the Service: cluster-internal (ClusterIP), external-unstable (NodePort) or
-                                external-stable (LoadBalancer).
+                                The ListenerClass of the Service. These work without an object: cluster-internal (ClusterIP),
+                                external-unstable (NodePort) and external-stable (LoadBalancer).
+                              maxLength: 253
+                              pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
                               description: Logging has the log levels of containers.

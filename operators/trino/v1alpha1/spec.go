@@ -1,6 +1,10 @@
 package v1alpha1
 
-import clusterv1 "github.com/armature-go/armature/api/cluster/v1alpha1"
+import (
+	clusterv1 "github.com/armature-go/armature/api/cluster/v1alpha1"
+	databasev1 "github.com/armature-go/armature/api/database/v1alpha1"
+	s3v1 "github.com/armature-go/armature/api/s3/v1alpha1"
+)
 
 // TrinoClusterSpec says what a cluster should be.
 type TrinoClusterSpec struct {
@@ -24,11 +28,17 @@ type TrinoClusterSpec struct {
 }
 
 // ClusterConfig has the settings that all nodes share.
+// +kubebuilder:validation:AtMostOneOf=tlsSecretName;tlsSecretClass
 type ClusterConfig struct {
 	// Name of a Secret with tls.crt, tls.key and, unless the issuer is public, ca.crt. With it all
 	// nodes serve only HTTPS. The certificate must be valid for the host in the discovery ConfigMap.
 	// +kubebuilder:validation:MaxLength=253
 	TLSSecretName string `json:"tlsSecretName,omitempty"`
+
+	// Like tlsSecretName, but a SecretClass gives each node its certificate.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	TLSSecretClass string `json:"tlsSecretClass,omitempty"`
 }
 
 // Coordinators is the role of the coordinator.
@@ -97,17 +107,25 @@ type Config struct {
 }
 
 // Catalog is a data source.
+// +kubebuilder:validation:XValidation:rule="!has(self.database) || self.type in ['mariadb', 'mysql', 'postgresql']",message="only the types mariadb, mysql and postgresql take a database"
+// +kubebuilder:validation:XValidation:rule="!has(self.s3) || self.type in ['delta', 'hive', 'iceberg']",message="only the types delta, hive and iceberg take s3"
 type Catalog struct {
 	// +kubebuilder:validation:Pattern=`^[a-z][a-z0-9_]{0,63}$`
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self != 'system'",message="Trino has a catalog system of its own: choose another name"
 	Name string `json:"name"`
 
-	// +kubebuilder:validation:Enum=hive;iceberg;kafka;mysql;postgresql;delta;tpch;tpcds;jmx;memory;blackhole
+	// +kubebuilder:validation:Enum=hive;iceberg;kafka;mariadb;mysql;postgresql;delta;tpch;tpcds;jmx;memory;blackhole
 	Type string `json:"type"`
 
-	// Properties of the connector. They stand in a ConfigMap: for a password write ${ENV:NAME}, and
-	// set that variable from a Secret in podOverrides.
+	// The database that the catalog shows.
+	Database *databasev1.Connection `json:"database,omitempty"`
+
+	// The object store that has the files of the tables.
+	S3 *s3v1.Connection `json:"s3,omitempty"`
+
+	// Properties of the connector; they win over those from database and s3. They stand in a
+	// ConfigMap: for a password write ${ENV:NAME}, and set that variable from a Secret in podOverrides.
 	Properties map[string]string `json:"properties,omitempty"`
 }
 
