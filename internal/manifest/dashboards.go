@@ -6,10 +6,10 @@ import "github.com/armature-go/armature/object"
 type panel struct {
 	title, description string
 	kind               string // Grafana's type: stat, timeseries, table
-	unit               string // Grafana's unit: none, s, reqps
+	unit               string // Grafana's unit: none, bool, s, reqps
 	width              int    // of 24 columns
 	query              string
-	legend             string
+	legend             string      // of a table: the title of the column with the values; empty leaves it out
 	extraQueries       [][2]string // pairs of query and legend
 }
 
@@ -37,11 +37,11 @@ var overviewPanels = []panel{
 // conditionPanels are the panels of the dashboard about its resources. The dashboard's
 // variables kind and namespace select the resources.
 var conditionPanels = []panel{
-	{"Conditions", "1 is True, 0 is False.", "table", "none", 12, `max by (owner_kind, <namespace>, name, condition) (<condition>{<chosen>})`, "", nil},
+	{"Conditions", "The conditions of each resource.", "table", "bool", 12, `max by (owner_kind, <namespace>, name, condition) (<condition>{<chosen>})`, "Status", nil},
 	{"Reasons of components", "Why a component is as it is.", "table", "none", 12, `max by (owner_kind, <namespace>, name, component, category, reason) (<reason>{<chosen>})`, "", nil},
-	{"Not ready since", "How long each resource has not been ready.", "table", "s", 12, `time() - max by (owner_kind, <namespace>, name) (<since>{<chosen>,condition="Ready"} and <condition>{<chosen>,condition="Ready"} == 0)`, "", nil},
-	{"Waiting since", "How long each component has been held back.", "table", "s", 12, `time() - max by (owner_kind, <namespace>, name, component) (<blocked>{<chosen>})`, "", nil},
-	{"Grace periods", "How long each component still has until it counts as failed.", "table", "s", 12, `max by (owner_kind, <namespace>, name, component) (<grace>{<chosen>}) - time() > 0`, "", nil},
+	{"Not ready since", "How long each resource has not been ready.", "table", "s", 12, `time() - max by (owner_kind, <namespace>, name) (<since>{<chosen>,condition="Ready"} and <condition>{<chosen>,condition="Ready"} == 0)`, "Not ready for", nil},
+	{"Waiting since", "How long each component has been held back.", "table", "s", 12, `time() - max by (owner_kind, <namespace>, name, component) (<blocked>{<chosen>})`, "Waiting for", nil},
+	{"Grace periods", "How long each component still has until it counts as failed.", "table", "s", 12, `max by (owner_kind, <namespace>, name, component) (<grace>{<chosen>}) - time() > 0`, "Time left", nil},
 	{"Components by reason", "", "timeseries", "none", 12, `count by (category, reason) (max by (owner_kind, <namespace>, name, component, category, reason) (<reason>{<chosen>}))`, "{{category}} {{reason}}", nil},
 }
 
@@ -110,12 +110,41 @@ func layoutPanels(panels []panel, operator, namespaceLabel string) []any {
 			}
 			targets = append(targets, target)
 		}
-		all = append(all, map[string]any{
+		fields := map[string]any{
 			"id": i + 1, "title": p.title, "description": p.description, "type": p.kind, "datasource": grafanaDatasource, "targets": targets,
 			"gridPos":     map[string]any{"x": x, "y": y, "w": p.width, "h": height},
 			"fieldConfig": map[string]any{"defaults": map[string]any{"unit": p.unit}, "overrides": []any{}},
-		})
+		}
+		if p.kind == "table" {
+			fields["transformations"] = []any{organizeColumns(p.legend, namespaceLabel)}
+			fields["fieldConfig"] = map[string]any{"defaults": map[string]any{}, "overrides": []any{map[string]any{ // names have no unit
+				"matcher":    map[string]any{"id": "byType", "options": "number"},
+				"properties": []any{map[string]any{"id": "unit", "value": p.unit}},
+			}}}
+		}
+		all = append(all, fields)
 		x += p.width
 	}
 	return all
+}
+
+// organizeColumns returns the transformation that orders and titles the columns of a table. It
+// drops Time, which is the time of the query, and Value unless that gets a title.
+func organizeColumns(valueTitle, namespaceLabel string) map[string]any {
+	order, titles := map[string]int{}, map[string]string{}
+	for i, column := range [][2]string{
+		{"owner_kind", "Kind"},
+		{namespaceLabel, "Namespace"},
+		{"name", "Name"},
+		{"component", "Component"},
+		{"condition", "Condition"},
+		{"category", "Category"},
+		{"reason", "Reason"},
+		{"Value", valueTitle},
+	} {
+		order[column[0]], titles[column[0]] = i, column[1]
+	}
+	return map[string]any{"id": "organize", "options": map[string]any{
+		"excludeByName": map[string]bool{"Time": true, "Value": valueTitle == ""}, "indexByName": order, "renameByName": titles,
+	}}
 }

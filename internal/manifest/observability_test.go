@@ -130,3 +130,26 @@ func TestDashboardsOfLongNamesHaveShortOnes(t *testing.T) {
 		}
 	}
 }
+
+func TestTablesHaveNoRawColumns(t *testing.T) {
+	tables := 0
+	for _, board := range dashboards("demo-operator", "resource_namespace") {
+		for _, item := range board.Panels {
+			p := item.(map[string]any)
+			if p["type"] != "table" {
+				continue
+			}
+			tables++
+			options := p["transformations"].([]any)[0].(map[string]any)["options"].(map[string]any)
+			query := p["targets"].([]any)[0].(map[string]any)["expr"].(string)
+			for column := range strings.SplitSeq("Time, Value, "+found(`by \(([^)]*)\)`, query)[0], ", ") {
+				if !options["excludeByName"].(map[string]bool)[column] && options["renameByName"].(map[string]string)[column] == "" {
+					t.Errorf("%s shows the raw column %s", p["title"], column)
+				}
+			}
+		}
+	}
+	if tables == 0 {
+		t.Error("there is no table")
+	}
+}

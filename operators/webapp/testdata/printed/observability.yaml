@@ -230,12 +230,23 @@ data:
             "type": "prometheus",
             "uid": "${datasource}"
           },
-          "description": "1 is True, 0 is False.",
+          "description": "The conditions of each resource.",
           "fieldConfig": {
-            "defaults": {
-              "unit": "none"
-            },
-            "overrides": []
+            "defaults": {},
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "bool"
+                  }
+                ]
+              }
+            ]
           },
           "gridPos": {
             "h": 8,
@@ -257,6 +268,37 @@ data:
             }
           ],
           "title": "Conditions",
+          "transformations": [
+            {
+              "id": "organize",
+              "options": {
+                "excludeByName": {
+                  "Time": true,
+                  "Value": false
+                },
+                "indexByName": {
+                  "Value": 7,
+                  "category": 5,
+                  "component": 3,
+                  "condition": 4,
+                  "exported_namespace": 1,
+                  "name": 2,
+                  "owner_kind": 0,
+                  "reason": 6
+                },
+                "renameByName": {
+                  "Value": "Status",
+                  "category": "Category",
+                  "component": "Component",
+                  "condition": "Condition",
+                  "exported_namespace": "Namespace",
+                  "name": "Name",
+                  "owner_kind": "Kind",
+                  "reason": "Reason"
+                }
+              }
+            }
+          ],
           "type": "table"
         },
         {
@@ -266,10 +308,21 @@ data:
           },
           "description": "Why a component is as it is.",
           "fieldConfig": {
-            "defaults": {
-              "unit": "none"
-            },
-            "overrides": []
+            "defaults": {},
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "none"
+                  }
+                ]
+              }
+            ]
           },
           "gridPos": {
             "h": 8,
@@ -291,6 +344,37 @@ data:
             }
           ],
           "title": "Reasons of components",
+          "transformations": [
+            {
+              "id": "organize",
+              "options": {
+                "excludeByName": {
+                  "Time": true,
+                  "Value": true
+                },
+                "indexByName": {
+                  "Value": 7,
+                  "category": 5,
+                  "component": 3,
+                  "condition": 4,
+                  "exported_namespace": 1,
+                  "name": 2,
+                  "owner_kind": 0,
+                  "reason": 6
+                },
+                "renameByName": {
+                  "Value": "",
+                  "category": "Category",
+                  "component": "Component",
+                  "condition": "Condition",
+                  "exported_namespace": "Namespace",
+                  "name": "Name",
+                  "owner_kind": "Kind",
+                  "reason": "Reason"
+                }
+              }
+            }
+          ],
           "type": "table"
         },
         {
@@ -300,10 +384,21 @@ data:
           },
           "description": "How long each resource has not been ready.",
           "fieldConfig": {
-            "defaults": {
-              "unit": "s"
-            },
-            "overrides": []
+            "defaults": {},
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "s"
+                  }
+                ]
+              }
+            ]
           },
           "gridPos": {
             "h": 8,
@@ -325,6 +420,37 @@ data:
             }
           ],
           "title": "Not ready since",
+          "transformations": [
+            {
+              "id": "organize",
+              "options": {
+                "excludeByName": {
+                  "Time": true,
+                  "Value": false
+                },
+                "indexByName": {
+                  "Value": 7,
+                  "category": 5,
+                  "component": 3,
+                  "condition": 4,
+                  "exported_namespace": 1,
+                  "name": 2,
+                  "owner_kind": 0,
+                  "reason": 6
+                },
+                "renameByName": {
+                  "Value": "Not ready for",
+                  "category": "Category",
+                  "component": "Component",
+                  "condition": "Condition",
+                  "exported_namespace": "Namespace",
+                  "name": "Name",
+                  "owner_kind": "Kind",
+                  "reason": "Reason"
+                }
+              }
+            }
+          ],
           "type": "table"
         },
         {
@@ -334,10 +460,21 @@ data:
           },
           "description": "How long each component has been held back.",
           "fieldConfig": {
-            "defaults": {
-              "unit": "s"
-            },
-            "overrides": []
+            "defaults": {},
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "s"
+                  }
+                ]
+              }
+            ]
           },
           "gridPos": {
             "h": 8,
@@ -359,6 +496,37 @@ data:
             }
           ],
           "title": "Waiting since",
+          "transformations": [
+            {
+              "id": "organize",
+              "options": {
+                "excludeByName": {
+                  "Time": true,
+                  "Value": false
+                },
+                "indexByName": {
+                  "Value": 7,
+                  "category": 5,
+                  "component": 3,
+                  "condition": 4,
+                  "exported_namespace": 1,
+                  "name": 2,
+                  "owner_kind": 0,
+                  "reason": 6
+                },
+                "renameByName": {
+                  "Value": "Waiting for",
+                  "category": "Category",
+                  "component": "Component",
+                  "condition": "Condition",
+                  "exported_namespace": "Namespace",
+                  "name": "Name",
+                  "owner_kind": "Kind",
+                  "reason": "Reason"
+                }
+              }
+            }
+          ],
           "type": "table"
         },
         {
@@ -368,10 +536,21 @@ data:
           },
           "description": "How long each component still has until it counts as failed.",
           "fieldConfig": {
-            "defaults": {
-              "unit": "s"
-            },
-            "overrides": []
+            "defaults": {},
+            "overrides": [
+              {
+                "matcher": {
+                  "id": "byType",
+                  "options": "number"
+                },
+                "properties": [
+                  {
+                    "id": "unit",
+                    "value": "s"
+                  }
+                ]
+              }
+            ]
           },
           "gridPos": {
             "h": 8,
@@ -393,6 +572,37 @@ data:
             }
           ],
           "title": "Grace periods",
+          "transformations": [
+            {
+              "id": "organize",
+              "options": {
+                "excludeByName": {
+                  "Time": true,
+                  "Value": false
+                },
+                "indexByName": {
+                  "Value": 7,
+                  "category": 5,
+                  "component": 3,
+                  "condition": 4,
+                  "exported_namespace": 1,
+                  "name": 2,
+                  "owner_kind": 0,
+                  "reason": 6
+                },
+                "renameByName": {
+                  "Value": "Time left",
+                  "category": "Category",
+                  "component": "Component",
+                  "condition": "Condition",
+                  "exported_namespace": "Namespace",
+                  "name": "Name",
+                  "owner_kind": "Kind",
+                  "reason": "Reason"
+                }
+              }
+            }
+          ],
           "type": "table"
         },
         {
