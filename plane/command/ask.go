@@ -127,8 +127,10 @@ func version(e *env, fs *flag.FlagSet, args []string) error {
 	return nil
 }
 
-// kubectl hands its arguments on, but for a leading --dir.
-func kubectl(e *env, _ *flag.FlagSet, args []string) error {
+func kubectl(e *env, _ *flag.FlagSet, args []string) error { return e.runKubectl(nil, args) }
+
+// runKubectl passes first and args to kubectl, except for a --dir at the start of args.
+func (e *env) runKubectl(first, args []string) error {
 	given := ""
 	if len(args) > 0 {
 		value, inline := strings.CutPrefix(args[0], "--dir=")
@@ -153,7 +155,7 @@ func kubectl(e *env, _ *flag.FlagSet, args []string) error {
 	if err := os.Setenv("KUBECONFIG", supervise.Kubeconfig(dir)); err != nil {
 		return err
 	}
-	if code := e.program.Kubectl(args); code != 0 {
+	if code := e.program.Kubectl(slices.Concat(first, args)); code != 0 {
 		return &exitError{code}
 	}
 	return nil
@@ -230,7 +232,7 @@ func parseRule(args []string, dir *string) (*proxy.Rule, error) {
 	fs.DurationVar(&r.RetryAfter, "retry-after", 0, "with --status: when to come back, in whole seconds")
 	fs.DurationVar(&r.Latency, "latency", 0, "wait before answering")
 	fs.Float64Var(&r.Share, "share", 1, "share of the requests that are hit, evenly spread")
-	fs.Func("method", "only requests with this method; may be repeated", func(m string) error {
+	fs.Func("method", "only requests with this `method`; may be repeated", func(m string) error {
 		r.Methods = append(r.Methods, strings.ToUpper(m))
 		return nil
 	})

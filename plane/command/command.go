@@ -13,7 +13,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+
+	"github.com/spf13/cobra"
 
 	"github.com/armature-go/armature/plane/supervise"
 )
@@ -48,11 +49,12 @@ func verbs() []verb {
 		{"up", "[flags]", "start a plane that stays, or say that it is up already", up},
 		{"down", "[flags]", "stop it; its data is kept for the next up", down},
 		{"status", "[flags]", "say how it is: address, components, uptime", status},
-		{"run", "[flags] -- COMMAND [ARGS]", "start a throw-away plane, run a command with KUBECONFIG set, remove the plane", run},
+		{"run", "[flags] -- COMMAND [ARGS]", "run a command with KUBECONFIG set to a throw-away plane", run},
 		{"enter", "[flags] -- COMMAND [ARGS]", "run a command in the network of a plane with --containers", enter},
 		{"kubeconfig", "[flags]", "print the path of the kubeconfig", kubeconfig},
 		{"kubectl", "[--dir DIR] ...", "kubectl, talking to the plane", kubectl},
 		{"fault", "apiserver ACTION | kill COMPONENT | proxy [flags] | proxy clear", "let something go wrong on purpose", fault},
+		{"completion", "bash | fish | zsh", "print a script to load: source <(plane completion bash)", printCompletion},
 		{"version", "", "print the versions of what is inside", version},
 	}
 }
@@ -71,15 +73,17 @@ func (e *exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) 
 func Main(ctx context.Context, args []string, s Streams, p Program) int {
 	e := &env{Streams: s, program: p, ctx: ctx}
 	if len(args) == 0 {
-		help(e.Err)
+		writeHelp(e.Err)
 		return 2
 	}
 	name := args[0]
 	if name == "help" || name == "-h" || name == "--help" {
-		help(e.Out)
+		writeHelp(e.Out)
 		return 0
 	}
 	switch name {
+	case cobra.ShellCompRequestCmd, cobra.ShellCompNoDescRequestCmd:
+		return e.finish("plane", e.completeLine(name, args[1:]))
 	case serveName: // started by up
 		return e.finish("plane", serve(e, newFlags(serveName), args[1:]))
 	case throwAwayName: // started by run
@@ -100,29 +104,13 @@ func newFlags(name string) *flag.FlagSet {
 	return fs
 }
 
-// helpError is a wish for the flags of a command.
-type helpError struct{ fs *flag.FlagSet }
-
-func (e *helpError) Error() string { return "help for " + e.fs.Name() }
-
-// helpFor answers it.
-func (e *env) helpFor(fs *flag.FlagSet) {
-	for _, v := range verbs() {
-		if "plane "+v.name == fs.Name() {
-			fmt.Fprintf(e.Out, "plane %s %s\n\n%s.\n", v.name, v.args, strings.ToUpper(v.summary[:1])+v.summary[1:])
-		}
-	}
-	fs.SetOutput(e.Out)
-	fs.PrintDefaults()
-}
-
 // finish prints an error and says which exit code it is.
 func (e *env) finish(who string, err error) int {
 	if err == nil {
 		return 0
 	}
 	if wish, ok := errors.AsType[*helpError](err); ok {
-		e.helpFor(wish.fs)
+		writeCommandHelp(e.Out, wish.fs)
 		return 0
 	}
 	if exit, ok := errors.AsType[*exitError](err); ok {
@@ -160,18 +148,6 @@ func parseAll(fs *flag.FlagSet, args []string) error {
 		return &usageError{fmt.Sprintf("%q is not expected here", fs.Arg(0)), fs.Name() + " --help shows the form"}
 	}
 	return nil
-}
-
-func help(w io.Writer) {
-	fmt.Fprint(w, "plane is a Kubernetes control plane in one program.\n\n")
-	for _, v := range verbs() {
-		fmt.Fprintf(w, "  plane %-12s %s\n", v.name, v.summary)
-	}
-	fmt.Fprint(w, `
-plane COMMAND --help shows the flags of a command. Called as etcd, kube-apiserver,
-kube-controller-manager, kube-scheduler or kubectl, by the name of the program or
-as first argument, it is that program.
-`)
 }
 
 // dirFlag defines --dir. Its default depends on the environment and is looked

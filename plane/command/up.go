@@ -29,7 +29,7 @@ func planeFlags(fs *flag.FlagSet) (options func() (supervise.Options, error)) {
 	fs.IntVar(&o.Port, "port", 0, "port of the API server (default: the one of last time, at first a free one)")
 	fs.IntVar(&o.Nodes, "nodes", 3, "how many nodes")
 	fs.BoolVar(&o.Containers, "containers", false, "run the containers of pods instead of simulating them; needs crun, or root and runc")
-	fs.Func("image", "take an image from this machine; may be repeated: "+image.Syntax, func(text string) error {
+	fs.Func("image", "take an image from this machine; may be repeated. A `source` is, without blanks, "+strings.ReplaceAll(image.Syntax, "[,", " [,"), func(text string) error {
 		o.Images = append(o.Images, text)
 		_, err := image.ParseSource(text)
 		return err
