@@ -158,13 +158,16 @@ func TestANameThatNoServerTakesIsRefused(t *testing.T) {
 
 // The help of every command fits 80 columns.
 func TestHelpIsNarrow(t *testing.T) {
-	opts := Options{Name: "op"}
+	opts := Options{Name: "an-operator-with-a-long-name"}
 	_, all, _ := command(t, opts, "--help")
 	_, commands, _ := strings.Cut(all, "Available Commands:\n")
 	commands, _, _ = strings.Cut(commands, "\n\n")
 	for line := range strings.Lines(commands) {
 		name := strings.Fields(line)[0]
 		_, help, _ := command(t, opts, name, "--help")
+		if !strings.Contains(help, "\nExit status:\n  0  ") {
+			t.Errorf("the help of %s has no exit statuses", name)
+		}
 		all += help
 	}
 	for line := range strings.Lines(all) {

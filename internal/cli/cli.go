@@ -52,6 +52,9 @@ func (StatusError) Error() string { return "" }
 // ExitStatus returns the status.
 func (s StatusError) ExitStatus() int { return int(s) }
 
+// ErrFormatted matches errors that lay out their own lines. [Execute] indents those of others.
+var ErrFormatted = errors.New("formatted error")
+
 // NoArguments refuses arguments with a shorter message than cobra.NoArgs.
 func NoArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
@@ -84,13 +87,16 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		return Usagef("%w; see %s --help", err, cmd.CommandPath())
 	})
-	wrapFlagHelp(root)
+	formatHelp(root)
 	err := root.ExecuteContext(ctx)
 	if err == nil {
 		return Done
 	}
 	if text := err.Error(); text != "" {
-		_, _ = fmt.Fprintln(stderr, strings.ReplaceAll(text, "\n", "\n  ")) // nobody else could report it
+		if !errors.Is(err, ErrFormatted) {
+			text = strings.ReplaceAll(text, "\n", "\n  ")
+		}
+		_, _ = fmt.Fprintln(stderr, text) // nobody else could report it
 	}
 	if exitErr, ok := errors.AsType[interface {
 		error
@@ -118,10 +124,4 @@ func Wrap(text, first, rest string, columns int) string {
 		}
 	}
 	return b.String() + line + "\n"
-}
-
-// wrapFlagHelp wraps the help of flags, which cobra does not do by itself.
-func wrapFlagHelp(root *cobra.Command) {
-	wrapped := fmt.Sprintf("FlagUsagesWrapped %d", Columns)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), "FlagUsages", wrapped))
 }

@@ -92,6 +92,9 @@ func TestHelpIsNarrow(t *testing.T) {
 	for line := range strings.Lines(commands) {
 		name := strings.Fields(line)[0]
 		_, help, _ := run(t, name, "--help")
+		if !strings.Contains(help, "\nExit status:\n  0  ") {
+			t.Errorf("the help of %s has no exit statuses", name)
+		}
 		all += help
 	}
 	for line := range strings.Lines(all) {

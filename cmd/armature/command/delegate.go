@@ -96,8 +96,7 @@ func planCommand() *cobra.Command {
 		Short: "Ask an operator what it would change, without changing anything",
 		Long: `Ask the program of an operator what it would change. For a custom resource in
 the cluster the program is the one that manages it, which has to be on the PATH;
-for files and for --all, --operator names it. The exit status is that of the
-program: 4 where there are changes.`,
+for files and for --all, --operator names it.`,
 		Example: `  armature plan webapp/shop
   armature plan -f shop.yaml --operator webapp-operator`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -108,6 +107,7 @@ program: 4 where there are changes.`,
 			return d.run(cmd, "plan", about, args)
 		},
 	}
+	cli.DescribePlanExits(cmd)
 	cmd.ValidArgsFunction = completeObjects
 	flags := cmd.Flags()
 	d.flags(flags)

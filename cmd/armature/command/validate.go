@@ -41,8 +41,7 @@ directory all *.yaml, *.yml and *.json are read; - is standard input, of which
 the first 32 MiB are looked through for definitions. What the codes of problems
 mean is told in docs/problems.md.
 
-What an operator is known to refuse is a warning, and an error with --strict.
-If nothing could be checked, the exit status is 1.`,
+What an operator is known to refuse is a warning, and an error with --strict.`,
 		Example: `  armature validate --crds crds shop.yaml
   kubectl get webapp shop -o yaml | armature validate --crds crds -o json -`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -78,6 +77,8 @@ If nothing could be checked, the exit status is 1.`,
 	flags.BoolVar(&o.Build.Strict, "strict", false, "refuse references of Application documents to objects that are not among theirs, and what an operator is known to refuse, instead of a warning")
 	flags.BoolVar(&require, "require-crds", false, "refuse objects whose kind is not defined there, instead of a warning")
 	flags.StringVarP(&output, "output", "o", "text", "text, json or sarif")
+	cli.DescribeExit(cmd, cli.Done, "no errors; there may be warnings")
+	cli.DescribeExit(cmd, cli.Invalid, "there are errors, or nothing could be checked")
 	return cmd
 }
 
