@@ -19,6 +19,8 @@ func TestTreesThatLookTheSame(t *testing.T) {
 		"reason":  func(n *Node) { n.Reason = "Updating" },
 		"message": func(n *Node) { n.Message = "1 of 2 ready" },
 		"age":     func(n *Node) { n.Created = at.Add(time.Second) },
+		"since":   func(n *Node) { n.Since = at },
+		"events":  func(n *Node) { n.Events = []Event{{Reason: "BackOff"}} },
 		"part":    func(n *Node) { n.Parts = []Node{{Name: "backend", Status: "True"}} },
 		"parts":   func(n *Node) { n.Parts = nil },
 	} {

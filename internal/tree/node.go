@@ -23,18 +23,27 @@ import (
 
 // Node is one line of a tree, with the lines below it.
 type Node struct {
-	Name    string                 `json:"name"`             // as people say it: "StatefulSet db", or the name of a component
+	Name string `json:"name"` // as people say it: "StatefulSet db", or the name of a component
+
+	// These four identify an object. They are empty for components and conditions.
+	APIVersion string `json:"apiVersion,omitempty"`
+	Kind       string `json:"kind,omitempty"`
+	Namespace  string `json:"namespace,omitempty"`
+	ObjectName string `json:"objectName,omitempty"`
+
 	Status  metav1.ConditionStatus `json:"status,omitempty"` // whether it is ready; empty if unknown
 	Reason  string                 `json:"reason,omitempty"`
 	Message string                 `json:"message,omitempty"` // what it waits for
 	Created time.Time              `json:"created,omitzero"`  // zero if it has no age
+	Since   time.Time              `json:"since,omitzero"`    // when Status last changed; zero if nothing records that
+	Events  []Event                `json:"events,omitempty"`  // the latest that may explain Status, oldest first
 	Parts   []Node                 `json:"parts,omitempty"`
 }
 
 // equal reports whether two trees look the same.
 func (n Node) equal(other Node) bool {
 	return n.Name == other.Name && n.Status == other.Status && n.Reason == other.Reason && n.Message == other.Message &&
-		n.Created.Equal(other.Created) && slices.EqualFunc(n.Parts, other.Parts, Node.equal)
+		n.Created.Equal(other.Created) && n.Since.Equal(other.Since) && slices.Equal(n.Events, other.Events) && slices.EqualFunc(n.Parts, other.Parts, Node.equal)
 }
 
 // readyCondition is the condition that summarizes all components.
@@ -42,11 +51,12 @@ const readyCondition = "Ready"
 
 // Of builds the tree of a custom resource. Among the objects it selects those with a component
 // label that belong to the owner - controlled, shared or tracked - and below them their pods
-// and claims. It does not change its arguments.
+// and claims, each with its events. It does not change its arguments.
 func Of(kinds *kind.Table, owner *unstructured.Unstructured, objects []*unstructured.Unstructured) Node {
-	b := nodeBuilder{kinds: kinds, owner: owner, dependents: dependentsByOwner(objects), reported: reportedStates(owner)}
+	b := nodeBuilder{kinds: kinds, owner: owner, dependents: dependentsByOwner(objects), reported: reportedStates(owner), events: eventsByObject(objects)}
 	status := statusOf(owner)
 	root := b.withCondition(b.node(owner), status.Conditions, readyCondition)
+	root.Events = b.selectEvents(root, owner.GetUID())
 	byComponent := map[string][]*unstructured.Unstructured{}
 	for _, obj := range objects {
 		if name := obj.GetLabels()[apply.ComponentLabel]; name != "" && isOwnedBy(owner, obj) {
@@ -115,6 +125,7 @@ type nodeBuilder struct {
 	owner      *unstructured.Unstructured
 	dependents map[types.UID][]*unstructured.Unstructured
 	reported   map[object.Key]kind.State
+	events     map[types.UID][]Event
 }
 
 // withCondition adds a condition of the owner to a node. It says so if the condition is about
@@ -132,7 +143,7 @@ func (b nodeBuilder) withCondition(n Node, conditions []metav1.Condition, typ st
 		n.Message = "no operator has reported on it yet"
 		return n
 	}
-	n.Status, n.Reason, n.Message = c.Status, c.Reason, c.Message
+	n.Status, n.Reason, n.Message, n.Since = c.Status, c.Reason, c.Message, c.LastTransitionTime.UTC()
 	if !current {
 		n.Message = "before the last change: " + c.Message
 	}
@@ -143,6 +154,7 @@ func (b nodeBuilder) nodes(objects []*unstructured.Unstructured) []Node {
 	var nodes []Node
 	for _, obj := range sortedObjects(objects) {
 		n := b.node(obj)
+		n.Events = b.selectEvents(n, obj.GetUID())
 		n.Parts = shortenParts(b.nodes(b.visibleDependents(obj.GetUID())))
 		nodes = append(nodes, n)
 	}
@@ -164,7 +176,10 @@ func (b nodeBuilder) visibleDependents(uid types.UID) []*unstructured.Unstructur
 }
 
 func (b nodeBuilder) node(obj *unstructured.Unstructured) Node {
-	n := Node{Name: obj.GetKind() + " " + obj.GetName(), Created: obj.GetCreationTimestamp().Time}
+	n := Node{
+		Name: obj.GetKind() + " " + obj.GetName(), Created: obj.GetCreationTimestamp().Time,
+		APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), ObjectName: obj.GetName(),
+	}
 	if ns := obj.GetNamespace(); ns != "" && ns != b.owner.GetNamespace() {
 		n.Name = obj.GetKind() + " " + ns + "/" + obj.GetName()
 	}
@@ -172,6 +187,7 @@ func (b nodeBuilder) node(obj *unstructured.Unstructured) Node {
 	if reported, ok := b.reported[keyWithoutVersion(obj.GroupVersionKind(), obj.GetNamespace(), obj.GetName())]; ok && n.Reason != reasonDeleting {
 		n.Status, n.Reason, n.Message = stateColumns(reported)
 	}
+	n.Since = lastTransition(obj, n.Status).UTC()
 	return n
 }
 

@@ -2,6 +2,7 @@ package tree_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -38,6 +39,15 @@ func TestText(t *testing.T) {
 			armaturetest.Golden(t, strings.TrimSuffix(file, ".yaml")+".txt", text)
 		})
 	}
+}
+
+func TestJSON(t *testing.T) {
+	objects := read(t, "testdata/events.yaml")
+	text, err := json.MarshalIndent(tree.Of(kind.Builtin(), objects[0], objects[1:]), "", "  ")
+	if err != nil {
+		t.Fatal(err)
+	}
+	armaturetest.Golden(t, "testdata/events.json", string(text)+"\n")
 }
 
 // The order of objects in a list does not affect the tree.

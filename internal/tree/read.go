@@ -44,6 +44,7 @@ type Reader struct {
 	remarked   map[string]bool
 	lastSearch search
 	lastCheck  staleCheck
+	lastEvents eventList
 }
 
 // New returns a reader for a cluster. It makes no request.
@@ -94,7 +95,7 @@ func (r *Reader) Read(ctx context.Context, ref Ref) (Node, error) {
 		return Node{}, r.requestError(err)
 	}
 	r.remarkIfStale(ctx, owner, objects)
-	return Of(r.opts.Kinds, owner, objects), nil
+	return Of(r.opts.Kinds, owner, append(objects, r.listEvents(ctx, owner, objects)...)), nil
 }
 
 // objects reads the owner's objects, and the pods, claims and ReplicaSets that may belong to

@@ -36,7 +36,7 @@ func (s *Screen) Terminal() bool { return s.fd >= 0 }
 
 // Colour says whether the screen shows colours.
 func (s *Screen) Colour() Colour {
-	if s.Terminal() && os.Getenv("NO_COLOR") == "" {
+	if s.Terminal() && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb" {
 		return ANSI
 	}
 	return NoColour
@@ -103,7 +103,7 @@ func fitLine(line string, columns int) string {
 		case escape:
 			escape = r != 'm'
 		case column == columns-1:
-			return b.String() + "…" + resetColour
+			return b.String() + "…" + cli.Reset
 		default:
 			column++
 		}

@@ -10,6 +10,10 @@ import (
 	"github.com/armature-go/armature/kind"
 )
 
+// Help describes the commands that call [Show].
+const Help = `Show the components of a custom resource, their objects and their pods. A row
+that is not ready says why and for how long, and lists its latest events.`
+
 // watchEvery is how often a watched tree is read.
 const watchEvery = time.Second
 

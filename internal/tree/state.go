@@ -2,9 +2,11 @@ package tree
 
 import (
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/kind"
@@ -32,6 +34,17 @@ func stateOf(kinds *kind.Table, obj *unstructured.Unstructured) (status metav1.C
 	default:
 		return stateFromStatus(obj)
 	}
+}
+
+// lastTransition returns since when an object has had a status; zero if it does not record that.
+func lastTransition(obj *unstructured.Unstructured, status metav1.ConditionStatus) time.Time {
+	if deadline := obj.GetDeletionTimestamp(); deadline != nil {
+		return deadline.Add(-time.Duration(ptr.Deref(obj.GetDeletionGracePeriodSeconds(), 0)) * time.Second)
+	}
+	if c, ok := condition.Find(conditionsOf(obj), readyCondition); ok && c.Status == status {
+		return c.LastTransitionTime.Time
+	}
+	return time.Time{}
 }
 
 // stateColumns converts a state to the columns of a tree.
@@ -73,8 +86,10 @@ func conditionsOf(obj *unstructured.Unstructured) []metav1.Condition {
 			s, _, _ := unstructured.NestedString(fields, field)
 			return s
 		}
+		changed, _ := time.Parse(time.RFC3339, text("lastTransitionTime")) // zero means unknown
 		out = append(out, metav1.Condition{
 			Type: text("type"), Status: metav1.ConditionStatus(text("status")), Reason: text("reason"), Message: text("message"),
+			LastTransitionTime: metav1.NewTime(changed),
 		})
 	}
 	return out

@@ -27,6 +27,7 @@ type row struct {
 	name, status, reason, age, message string
 
 	indent string // prefix of the lines that continue the row
+	events []string
 	node   *Node
 }
 
@@ -81,20 +82,26 @@ func (t columnWidths) writeRow(b *strings.Builder, r row) {
 	if !fits {
 		b.WriteString(cli.Wrap(r.message, r.indent+gap, r.indent+gap, t.columns))
 	}
+	for _, event := range r.events {
+		b.WriteString(cli.Wrap(event, r.indent+gap+"• ", r.indent+gap+"  ", t.columns))
+	}
 }
 
 // appendRows appends the rows of a node and its parts. prefix stands before the node,
 // childPrefix before its parts.
 func appendRows(rows []row, n *Node, now time.Time, prefix, childPrefix string) []row {
 	l := row{
-		name: prefix + n.Name, status: cmp.Or(string(n.Status), "-"), reason: cmp.Or(n.Reason, "-"), message: strings.ReplaceAll(n.Message, "\n", " "),
+		name: prefix + n.Name, status: cmp.Or(string(n.Status), "-"), reason: cmp.Or(n.Reason, "-"), message: n.formatMessage(now),
 		indent: childPrefix + "   ", node: n,
 	}
 	if len(n.Parts) > 0 {
 		l.indent = childPrefix + "│  "
 	}
 	if !n.Created.IsZero() {
-		l.age = duration.HumanDuration(now.Sub(n.Created))
+		l.age = formatAge(now, n.Created)
+	}
+	for _, e := range n.Events {
+		l.events = append(l.events, e.text(now))
 	}
 	rows = append(rows, l)
 	for i := range n.Parts {
@@ -107,16 +114,21 @@ func appendRows(rows []row, n *Node, now time.Time, prefix, childPrefix string) 
 	return rows
 }
 
+// formatMessage returns the message of a node and, if it is not ready, for how long.
+func (n Node) formatMessage(now time.Time) string {
+	message := cli.EscapeLine(n.Message)
+	if n.Status == metav1.ConditionTrue || n.Since.IsZero() {
+		return message
+	}
+	return strings.TrimSpace(message + " (for " + formatAge(now, n.Since) + ")")
+}
+
+// formatAge formats the time since then. It allows for a cluster whose clock runs ahead.
+func formatAge(now, then time.Time) string { return duration.HumanDuration(max(0, now.Sub(then))) }
+
 func pad(text string, width int) string {
 	return text + strings.Repeat(" ", max(0, width-utf8.RuneCountInString(text)))
 }
-
-const (
-	green       = "\x1b[32m"
-	yellow      = "\x1b[33m"
-	red         = "\x1b[31m"
-	resetColour = "\x1b[0m"
-)
 
 // failureCategories are the categories of reasons that need attention.
 var failureCategories = map[condition.Category]bool{
@@ -132,10 +144,10 @@ func colourState(state string, r row) string {
 	case r.node == nil || r.node.Status == "":
 		return state
 	case r.node.Status == metav1.ConditionTrue:
-		return green + state + resetColour
+		return cli.Green + state + cli.Reset
 	case failureCategories[row.Category]:
-		return red + state + resetColour
+		return cli.Red + state + cli.Reset
 	default:
-		return yellow + state + resetColour
+		return cli.Yellow + state + cli.Reset
 	}
 }

@@ -15,6 +15,7 @@ func treeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tree <kind>/<name>",
 		Short: "Show what a custom resource is made of and waits for",
+		Long:  tree.Help,
 		Example: `  armature tree webapp/shop
   armature tree webapps.examples.armature.dev/shop -n team-a --watch`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -32,6 +33,7 @@ func treeCommand() *cobra.Command {
 			return tree.Show(cmd.Context(), ask, cmd.OutOrStdout(), func(text string) { cmd.PrintErrln(text) })
 		},
 	}
+	cli.DescribeExit(cmd, cli.Done, "the tree was shown, whether or not the resource is ready")
 	cmd.ValidArgsFunction = completeObjects
 	flags := cmd.Flags()
 	flags.StringVar(&ask.Kubeconfig, "kubeconfig", "", "kubeconfig file; empty means $KUBECONFIG, ~/.kube/config or the cluster that the program runs in")

@@ -93,8 +93,11 @@ func (f *treeFixture) report(conditions ...any) {
 }
 
 func condition(typ, status, reason, message string) map[string]any {
-	return map[string]any{"type": typ, "status": status, "reason": reason, "message": message, "observedGeneration": int64(1), "lastTransitionTime": "2026-01-01T00:00:00Z"}
+	return map[string]any{"type": typ, "status": status, "reason": reason, "message": message, "observedGeneration": int64(1), "lastTransitionTime": daysAgo}
 }
+
+// daysAgo is a time whose age does not change while a test runs.
+var daysAgo = time.Now().Add(-300 * time.Hour).Format(time.RFC3339)
 
 // run runs the command in the fixture's namespace.
 func (f *treeFixture) run(args ...string) (code int, stdout, stderr string) {
@@ -107,6 +110,10 @@ func TestTree(t *testing.T) {
 	f := newTree(t)
 	f.create(configmaps, map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": f.child("settings", "backend")})
 	f.create(configmaps, map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "foreign", "labels": map[string]any{"armature.dev/component": "backend"}}})
+	f.create(schema.GroupVersionResource{Version: "v1", Resource: "events"}, map[string]any{
+		"apiVersion": "v1", "kind": "Event", "metadata": map[string]any{"name": "blocked"}, "involvedObject": map[string]any{"namespace": f.ns, "uid": string(f.uid)},
+		"type": "Warning", "reason": "Blocked", "message": "frontend waits", "count": int64(2), "lastTimestamp": daysAgo,
+	})
 	labels := map[string]any{"app": "web"}
 	f.create(deployments, map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": f.child("web", "frontend"), "spec": map[string]any{
 		"replicas": int64(2), "selector": map[string]any{"matchLabels": labels},
