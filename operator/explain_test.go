@@ -73,6 +73,11 @@ func TestFatesOfFields(t *testing.T) {
 		f.wait("x", want)
 	}
 	stop()
+	created := f.configMap("plain")
+	f.must(f.Get(t.Context(), client.ObjectKeyFromObject(created), created))
+	if hint, ok := created.Data["hint"]; ok {
+		t.Errorf("the ignored field was created with %q", hint)
+	}
 	patch := func(obj client.Object, text string) {
 		t.Helper()
 		if err := f.Patch(t.Context(), obj, client.RawPatch("application/merge-patch+json", []byte(text)), client.FieldOwner("kubectl")); err != nil {
@@ -88,7 +93,7 @@ func TestFatesOfFields(t *testing.T) {
 		{"changed by somebody else", "deployment/web spec.replicas"},
 		{"it cannot be changed", "configmap/fixed data.value"},
 		{"left to who sets it", "deployment/scaled spec.replicas"},
-		{"set only at first", "configmap/plain data.hint"},
+		{"ignored", "configmap/plain data.hint"},
 		{"not of this operator", "configmap/plain data.extra"},
 		{"behind a guard", "configmap/guarded data.value"},
 		{"of an object of somebody else", "configmap/taken data.value"},
@@ -111,6 +116,9 @@ func TestFatesOfFields(t *testing.T) {
 	patch(x, `{"metadata":{"annotations":{"armature.dev/pause":"true"}}}`)
 	text, _ = f.answer(kinds, f.fates, "explain", "configmap/plain", "data.value")
 	armaturetest.Golden(t, "testdata/explain/of-a-paused-resource.txt", text)
+	f.must(f.Delete(t.Context(), created))
+	text, _ = f.answer(kinds, f.fates, "explain", "configmap/plain", "data.hint")
+	armaturetest.Golden(t, "testdata/explain/ignored-before-creation.txt", text)
 }
 
 // kubeconfigOf returns the kubeconfig of a user with only these permissions in the namespace.

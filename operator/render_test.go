@@ -69,3 +69,19 @@ func TestRendering(t *testing.T) {
 		armaturetest.Golden(t, "testdata/render/"+name+".txt", stdout+"\nstderr:\n"+stderr)
 	}
 }
+
+// Without a CRD, and for facts, the Go types say what is wrong and where.
+func TestRenderLocatesTypeErrors(t *testing.T) {
+	build := func(*thing, *resource.Facts) ([]component.Component, error) { return nil, nil }
+	opts := operator.Options{
+		Name: "things", Scheme: []func(*runtime.Scheme) error{addThings}, Controllers: []operator.Controller{operator.For(build, operator.Kinds{})},
+	}
+	const dir = "testdata/render/"
+	for name, facts := range map[string][]string{"wrong-owners": nil, "wrong-facts": {"--facts", dir + "wrong-facts.yaml"}} {
+		stdout, stderr, exit := operator.Ask(t.Context(), opts, append([]string{"render", "-f", dir + "wrong-owners.yaml"}, facts...)...)
+		if exit != cli.Invalid || stdout != "" {
+			t.Errorf("%s: exit status %d, output %q", name, exit, stdout)
+		}
+		armaturetest.Golden(t, dir+name+".txt", stderr)
+	}
+}

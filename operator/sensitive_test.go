@@ -147,3 +147,26 @@ func TestAnswersHaveNoValuesOfSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanRedactsTheContentOfNewObjects(t *testing.T) {
+	f := setUp(t)
+	kinds := operator.Kinds{Owns: []object.Object{&corev1.Secret{}, &corev1.ConfigMap{}}, Reads: []object.Object{&corev1.Secret{}}}
+	secret := func(name string) *corev1.Secret {
+		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name}, StringData: map[string]string{"token": "canary!" + name}}
+	}
+	f.must(f.Create(t.Context(), secret("given")))
+	f.create("x", "a")
+	text, _ := f.answer(kinds, func(_ *thing, facts *resource.Facts) ([]component.Component, error) {
+		given, ok := resource.Fact[*corev1.Secret](facts, types.NamespacedName{Namespace: f.ns, Name: "given"})
+		if !ok {
+			return nil, nil
+		}
+		return storeOf(
+			resource.Manage(secret("new")).GenerateOnce(resource.NewGenerator("data.password", password)),
+			resource.Manage(holdingMap(f, "url", "https://admin:"+string(given.Data["token"])+"@db")),
+		), nil
+	}, "plan", "thing/x")
+	if strings.Contains(text, "canary") || strings.Contains(text, "Y2FuYXJ5") || !strings.Contains(text, "token: (redacted)") || !strings.Contains(text, "admin:(redacted)@db") {
+		t.Errorf("the plan is\n%s", text)
+	}
+}

@@ -22,6 +22,14 @@ func OfType[T any]() Property {
 	return propertyOfType(reflect.TypeFor[T](), nil)
 }
 
+// OfValue is [OfType] for the dynamic type of a value. The schema of nil allows anything.
+func OfValue(value any) Property {
+	if value == nil {
+		return Property{}
+	}
+	return propertyOfType(reflect.TypeOf(value), nil)
+}
+
 var (
 	jsonUnmarshaler = reflect.TypeFor[json.Unmarshaler]()
 	stringTypes     = []reflect.Type{reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime](), reflect.TypeFor[metav1.Duration]()}

@@ -42,6 +42,7 @@ func treeCommand(program string, load loader) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "tree <kind>/<name>",
 		Short:   "Show what a custom resource is made of and waits for",
+		Long:    tree.Help,
 		Example: fmt.Sprintf("  %[1]s tree webapp/shop\n  %[1]s tree webapp/shop -n team-a --watch", program),
 		Args: func(_ *cobra.Command, args []string) error {
 			in, err := load.input()
@@ -73,6 +74,7 @@ func treeCommand(program string, load loader) *cobra.Command {
 		},
 	}
 	flags.addTo(cmd)
+	cli.DescribeExit(cmd, cli.Done, "the tree was shown, whether or not the resource is ready")
 	cmd.ValidArgsFunction = flags.complete(load, (*spec.Operator).OwnerKinds)
 	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "show it again whenever it changes, until interrupted")
 	return cmd

@@ -95,7 +95,7 @@ const (
 	fieldDiffers = "differs" // it differs, and something keeps the operator from changing it
 	fieldKept    = "kept"    // it is immutable, so the live value stays
 	fieldYielded = "yielded" // another writer has set it
-	fieldIgnored = "ignored" // the operator sets it only when it creates the object
+	fieldIgnored = "ignored" // the operator declares it, but never sets it
 	fieldForeign = "foreign" // the operator does not set it
 )
 
@@ -491,7 +491,7 @@ func (f fieldExplanation) writeSummary(b *strings.Builder) {
 	if value == nil {
 		value = f.Live
 	}
-	b.WriteString(truncateLine(f.Path+": "+formatValue(value)) + "\n")
+	writeNamedValue(b, "", f.Path, value)
 	if f.Origin != "" {
 		writeWrapped(b, "    set by ", f.Origin)
 	}

@@ -227,13 +227,13 @@ func (e *objectExplainer) explainDesiredField(leaf object.Leaf) (fieldExplanatio
 	if origins := e.trace.ItemOrigins(leaf.Path); f.Origin != "the suspension" && slices.ContainsFunc(origins, func(o string) bool { return o != origins[0] }) {
 		f.ItemOrigins = origins
 	}
+	ignored := matchesAny(e.resource.Ignore, leaf.Path)
+	if ignored {
+		f.State, f.Why = fieldIgnored, "the operator never sets it, and leaves it to others"
+	}
 	if e.live == nil {
-		f.Why = "the object is not in the cluster"
-		if trouble := cmp.Or(e.blockedBy, e.planProblem); trouble != "" {
-			f.State = fieldDiffers
-			f.Why += ": " + trouble
-		} else if e.change != nil && len(e.change.AppliedAfter) > 0 {
-			f.Why += ", and is made after this: " + strings.Join(e.change.AppliedAfter, "; ")
+		if !ignored {
+			e.setAbsentState(&f)
 		}
 		return e.redactField(f), nil
 	}
@@ -242,14 +242,24 @@ func (e *objectExplainer) explainDesiredField(leaf object.Leaf) (fieldExplanatio
 		return f, err
 	}
 	switch {
-	case matchesAny(e.resource.Ignore, leaf.Path):
-		f.State, f.Why = fieldIgnored, "the operator sets it only where it makes the object"
+	case ignored:
 	case !ours && len(others) > 0 && matchesAny(e.resource.Yield, leaf.Path):
 		f.State, f.Why = fieldYielded, "it is the operator's until somebody else sets it, as "+strings.Join(others, ", ")+" did"
 	default:
 		e.setFieldState(&f)
 	}
 	return e.redactField(f), nil
+}
+
+// setAbsentState says what will happen to a field whose object does not exist.
+func (e *objectExplainer) setAbsentState(f *fieldExplanation) {
+	f.Why = "the object is not in the cluster"
+	if trouble := cmp.Or(e.blockedBy, e.planProblem); trouble != "" {
+		f.State = fieldDiffers
+		f.Why += ": " + trouble
+	} else if e.change != nil && len(e.change.AppliedAfter) > 0 {
+		f.Why += ", and is made after this: " + strings.Join(e.change.AppliedAfter, "; ")
+	}
 }
 
 // setFieldState says whether the live value is the desired one and, if not, what will happen to
@@ -312,7 +322,7 @@ func (e *objectExplainer) explainUndesiredField(leaf object.Leaf) (fieldExplanat
 	}
 	generated := slices.ContainsFunc(e.resource.GenerateOnce, func(s resource.Generator) bool { return matchesAny([]object.Path{s.Path}, leaf.Path) })
 	switch {
-	case f.Path == componentLabel || strings.HasPrefix(f.Path, "metadata.ownerReferences") || strings.HasSuffix(f.Path, ownerMark):
+	case isOwnershipMark(f.Path):
 		f.Origin, f.State, f.Why = "the library", fieldSet, "it says whose the object is"
 	case ours && f.Path == suspendNote && e.component.Suspend:
 		f.Origin, f.State, f.Why = "the library", fieldSet, "it says what the suspension has overwritten"
@@ -347,6 +357,11 @@ var (
 	suspendNote    = object.Path{{Field: "metadata"}, {Field: "annotations"}, {Field: apply.SuspensionAnnotation}}.String()
 	ownerMark      = object.Path{{Field: apply.OwnerMark}}.String() // both a label and an annotation have this name
 )
+
+// isOwnershipMark reports whether the library sets a field to say whose the object is.
+func isOwnershipMark(path string) bool {
+	return path == componentLabel || strings.HasPrefix(path, "metadata.ownerReferences") || strings.HasSuffix(path, ownerMark)
+}
 
 // addLiveValue adds the live value of a field and its writers.
 func (e *objectExplainer) addLiveValue(path object.Path, f *fieldExplanation) (ours bool, others []string, err error) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/armature-go/armature/component"
+	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/internal/crds"
 	"github.com/armature-go/armature/internal/spec"
 	"github.com/armature-go/armature/kind"
@@ -24,6 +24,8 @@ import (
 type validationError struct{ problems schema.Problems }
 
 func (e *validationError) Error() string { return strings.TrimRight(e.problems.Text(), "\n") }
+
+func (*validationError) Is(target error) bool { return target == cli.ErrFormatted }
 
 // input reads the files and arguments of commands.
 type input struct {
@@ -72,7 +74,11 @@ func (in *input) readObjects(files []string, stdin io.Reader, decode func(doc *s
 				problems = append(problems, doc.LocateProblems(schema.Problems{{Code: schema.ObjectKind, Message: "this is no object with apiVersion and kind"}})...)
 				continue
 			}
-			problems = append(problems, doc.LocateProblems(decode(doc, obj))...)
+			found := checkIdentityTypes(obj)
+			if !found.Failed() {
+				found = decode(doc, obj)
+			}
+			problems = append(problems, doc.LocateProblems(found)...)
 		}
 		closeInput()
 	}
@@ -146,8 +152,8 @@ func (in *input) decodeOwner(ctx context.Context, tree map[string]any, namespace
 		u = &unstructured.Unstructured{Object: verdict.Object}
 	}
 	owner := in.Controllers[index].NewOwner()
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(u.Object, owner, true); err != nil {
-		return nil, schema.Problems{{Code: schema.FieldUnknown, Message: singleLine(err)}}
+	if problems := decodeTyped(u.Object, owner); problems.Failed() {
+		return nil, problems
 	}
 	owner.GetObjectKind().SetGroupVersionKind(u.GroupVersionKind())
 	return &ownerInFile{controller: index, owner: owner, tree: written}, nil

@@ -21,6 +21,7 @@ import (
 	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/internal/connect"
 	"github.com/armature-go/armature/internal/spec"
+	"github.com/armature-go/armature/internal/tree"
 	"github.com/armature-go/armature/object"
 )
 
@@ -314,8 +315,7 @@ func planCommand(name string, load loader) *cobra.Command {
 		Long: `Show what the operator would change for custom resources, and change nothing:
 it asks the API server with dry runs. With -f it plans them as the files have
 them, whether or not they exist; else as they are in the cluster, by this
-version of the operator. The exit status is 1 if something could not be
-planned, else 4 if there are changes, and 0 if there are none.`,
+version of the operator. A terminal shows colours, unless NO_COLOR is set.`,
 		Example: fmt.Sprintf("  %[1]s plan -f shop.yaml\n  %[1]s plan --all\n  %[1]s plan --all -n team-a", name),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := requireOneOf(cmd, len(files) > 0, all, len(args) > 0); err != nil {
@@ -344,12 +344,14 @@ planned, else 4 if there are changes, and 0 if there are none.`,
 			if err != nil {
 				return s.secretValues.Error(err)
 			}
-			if err := flags.print(cmd.OutOrStdout(), doc, doc.text()); err != nil {
+			out := cmd.OutOrStdout()
+			if err := flags.print(out, doc, colourPlan(doc.text(), tree.NewScreen(out).Colour())); err != nil {
 				return err
 			}
 			return doc.exitError()
 		},
 	}
+	cli.DescribePlanExits(cmd)
 	flags.addTo(cmd)
 	cmd.ValidArgsFunction = flags.complete(load, (*spec.Operator).OwnerKinds)
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file with custom resources, - for standard input; may be repeated")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -139,11 +140,14 @@ func (c objectChange) writeText(b *strings.Builder, ownerNamespace string) {
 	for _, after := range c.After {
 		writeWrapped(b, indent+"after: ", after)
 	}
-	if c.Operation == opCreate || c.Operation == opUnknown {
-		return
-	}
-	for _, f := range c.Fields {
-		f.writeText(b, indent)
+	switch c.Operation {
+	case opUnknown:
+	case opCreate:
+		writeContent(b, indent+"+ ", c.Fields)
+	default:
+		for _, f := range c.Fields {
+			f.writeText(b, indent)
+		}
 	}
 }
 
@@ -241,7 +245,7 @@ func cutCommonStart(line, other string, width int) string {
 
 // formatValue formats the value of a field on one line.
 func formatValue(v any) string {
-	if text, ok := v.(string); ok && text != "" && !strings.ContainsAny(text, "\n\t\"") && strings.TrimSpace(text) == text {
+	if text, ok := v.(string); ok && text != "" && !strings.Contains(text, `"`) && cli.EscapeLine(text) == text && strings.TrimSpace(text) == text {
 		return text
 	}
 	return compactJSON(v)
@@ -257,12 +261,35 @@ func compactJSON(v any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// truncateLine shortens a line to the width of the output.
+// imageReference matches the name of an image with a tag or a digest.
+var imageReference = regexp.MustCompile(`[\w./-]+([:@][\w./-]{1,200}){1,4}`)
+
+// truncateLine shortens a line to the width of the output. It exceeds the width rather than cut
+// an image reference, whose end matters most.
 func truncateLine(line string) string {
 	if utf8.RuneCountInString(line) <= columns {
 		return line
 	}
-	return string([]rune(line)[:columns-1]) + "…"
+	end := len(string([]rune(line)[:columns-1]))
+	for _, match := range imageReference.FindAllStringIndex(line, columns) {
+		if match[0] < end {
+			end = max(end, match[1])
+		}
+	}
+	if end >= len(line) {
+		return line
+	}
+	return line[:end] + "…"
+}
+
+// writeNamedValue writes a name and its value: on one line if they fit, else on two.
+func writeNamedValue(b *strings.Builder, prefix, name string, value any) {
+	text := formatValue(value)
+	line := prefix + name + ": " + text
+	if utf8.RuneCountInString(line) > columns {
+		line = prefix + name + ":\n" + truncateLine(prefix+"  "+text)
+	}
+	b.WriteString(line + "\n")
 }
 
 // writeWrapped writes a text after a prefix, and wraps it.

@@ -69,11 +69,11 @@ func (in *input) readFacts(files []string, stdin io.Reader, namespace string) (*
 			u.SetNamespace(namespace)
 		}
 		obj, err := object.NewForKind(in.Scheme, u.GroupVersionKind())
-		if err == nil {
-			err = runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(u.Object, obj, true)
-		}
 		if err != nil {
-			return schema.Problems{{Code: schema.FieldUnknown, Message: singleLine(err)}}
+			return schema.Problems{{Code: schema.ObjectKind, Message: singleLine(err)}}
+		}
+		if problems := decodeTyped(u.Object, obj); problems.Failed() {
+			return problems
 		}
 		if secret, ok := obj.(*corev1.Secret); ok { // the server stores it so
 			for name, text := range secret.StringData {
@@ -320,7 +320,7 @@ func renderCommand(name string, load loader) *cobra.Command {
 in their order. The command asks no cluster: facts, such as a Secret that a
 resource names, come from --facts files, and what is in none does not exist. It
 does not print the values of Secrets. If an object or a component cannot be
-rendered, standard error says why, and the exit status is 1.`,
+rendered, standard error says why.`,
 		Example: fmt.Sprintf("  %[1]s render -f shop.yaml --facts tls.yaml\n  %[1]s render -f shop.yaml --version-matrix 1.9.0,2.0.0", name),
 		Args:    cli.NoArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -365,6 +365,7 @@ rendered, standard error says why, and the exit status is 1.`,
 	flags.StringVar(&field, "version-field", "spec.version", "field of the custom resource that --version-matrix sets")
 	flags.StringVarP(&namespace, "namespace", "n", "default", "namespace of objects that name none")
 	outputFlag(cmd, &output)
+	cli.DescribeExit(cmd, cli.Invalid, "an input is invalid, or the output is incomplete")
 	return cmd
 }
 
