@@ -34,9 +34,13 @@ pack: ## definitions of other operators for schema/crd/pack, out of the module c
 	go run ./cmd/armature download-crds --to schema/crd/pack/definitions
 
 .PHONY: demo
-demo: ## watch an operator at work
-	go build -o bin/ ./cmd/armature
-	bin/armature demo
+demo: ## watch an operator at work; on your cluster with FLAGS='--kubeconfig FILE'
+ifeq ($(wildcard bin/plane)$(ARMATURE_PLANE)$(findstring --kubeconfig,$(FLAGS)),)
+	@cat cmd/armature/demo/preview.txt
+	go run -C plane ./build -o ../bin/plane
+endif
+	go build -o bin/ ./cmd/armature ./operators/cmd/webapp-operator
+	bin/armature demo $(FLAGS)
 
 .PHONY: demo-containers
 demo-containers: plane ## the same operator and its pods as real containers; needs root, and crun or runc

@@ -1,6 +1,7 @@
 package webapp
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -45,7 +46,7 @@ func backendStatefulSet(app *v1alpha1.WebApp) *appsv1.StatefulSet {
 				ObjectMeta: metav1.ObjectMeta{Labels: labels(app, "backend")},
 				Spec: corev1.PodSpec{Containers: []corev1.Container{{
 					Name:         "backend",
-					Image:        registry + "backend:" + app.Spec.Version,
+					Image:        image(app, "backend"),
 					Ports:        []corev1.ContainerPort{{Name: "data", ContainerPort: backendPort, Protocol: corev1.ProtocolTCP}},
 					VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/var/lib/webapp"}},
 				}}},
@@ -84,7 +85,7 @@ func frontendService(app *v1alpha1.WebApp) *corev1.Service {
 func frontendDeployment(app *v1alpha1.WebApp) *appsv1.Deployment {
 	return deployment(app, "frontend", app.Spec.Replicas, corev1.Container{
 		Name:  "frontend",
-		Image: registry + "frontend:" + app.Spec.Version,
+		Image: image(app, "frontend"),
 		Env:   []corev1.EnvVar{{Name: "BACKEND", Value: fmt.Sprintf("%s:%d", objectName(app, "backend"), backendPort)}},
 		Ports: []corev1.ContainerPort{{Name: "web", ContainerPort: webPort, Protocol: corev1.ProtocolTCP}},
 	})
@@ -93,7 +94,7 @@ func frontendDeployment(app *v1alpha1.WebApp) *appsv1.Deployment {
 func exporterDeployment(app *v1alpha1.WebApp) *appsv1.Deployment {
 	return deployment(app, "exporter", 1, corev1.Container{
 		Name:  "exporter",
-		Image: registry + "exporter:" + app.Spec.Version,
+		Image: image(app, "exporter"),
 		Ports: []corev1.ContainerPort{{Name: "metrics", ContainerPort: metricsPort, Protocol: corev1.ProtocolTCP}},
 		Resources: corev1.ResourceRequirements{
 			Requests: corev1.ResourceList{corev1.ResourceCPU: kresource.MustParse("10m")},
@@ -138,6 +139,12 @@ func serveTLS(cert *corev1.Secret) func(*appsv1.Deployment) error {
 			return nil
 		})
 	}
+}
+
+// image returns the image of a part. The application is made up, so real nodes need the annotation,
+// which names one image for all parts.
+func image(app *v1alpha1.WebApp, part string) string {
+	return cmp.Or(app.Annotations["examples.armature.dev/image"], registry+part+":"+app.Spec.Version)
 }
 
 func servicePort(portName string, number int32) corev1.ServicePort {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -126,23 +127,32 @@ func absolute(path string) string {
 }
 
 func (s *stage) startOperator() error {
+	s.tell("the operator starts: %s", s.short(s.operator()))
 	cmd := exec.Command(s.operator(), "run")
+	if s.opts.Kubeconfig != "" {
+		cmd.Args = append(cmd.Args, "--namespaces", s.namespace)
+	}
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+s.kubeconfig)
 	_, err := s.start("operator", cmd)
 	return err
 }
 
-// kubectl runs a command as a person would, and shows it.
-func (s *stage) kubectl(ctx context.Context, command string) error {
-	s.tell("$ kubectl %s", quoted(command))
-	return s.quietly(ctx, command)
+// kubectl shows and runs commands until one fails.
+func (s *stage) kubectl(ctx context.Context, commands ...string) error {
+	for _, command := range commands {
+		s.tell("$ kubectl %s", quoted(command))
+		if err := s.quietly(ctx, command); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // quietly runs kubectl without a word. Blanks separate its arguments.
 func (s *stage) quietly(ctx context.Context, command string) error {
 	ctx, stop := s.attentive(ctx)
 	defer stop()
-	_, err := s.run(ctx, s.plane, append([]string{"kubectl", "--dir", s.planeDir}, strings.Fields(command)...)...)
+	_, err := s.run(ctx, s.kubectlCommand[0], slices.Concat(s.kubectlCommand[1:], strings.Fields(command))...)
 	if err == nil {
 		return nil
 	}
@@ -161,7 +171,7 @@ const afterthought = 500 * time.Millisecond
 func (s *stage) run(ctx context.Context, name string, args ...string) (string, error) {
 	cmd := exec.Command(name, args...)
 	cmd.Dir = s.root
-	cmd.Env = append(os.Environ(), "KUBECACHEDIR="+s.scratch.path("kubectl"))
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+s.kubeconfig, "KUBECACHEDIR="+s.scratch.path("kubectl"))
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	process, err := bound.Start(cmd)

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	_ "embed" // the preview
 	"errors"
 	"fmt"
 	"io/fs"
@@ -28,27 +29,37 @@ func checkout() (string, error) {
 	}
 }
 
+// preview is the life of the operator as a test simulates it. It is a file, so that make demo can
+// show it before anything is compiled.
+//
+//go:embed preview.txt
+var preview string
+
 // program is something that the demo needs, and how it is built from the root of the
 // checkout.
 type program struct {
 	path  string
 	build []string // arguments of the go command
-	env   []string
+	intro string   // to read during the build
 }
 
 var (
-	planeProgram    = program{"bin/plane", []string{"run", "-C", "plane", "./build", "-o", "../bin/plane"}, []string{"GOWORK=off"}}
-	operatorProgram = program{"bin/webapp-operator", []string{"build", "-o", "bin/webapp-operator", "./operators/cmd/webapp-operator"}, nil}
+	planeProgram    = program{"bin/plane", []string{"run", "-C", "plane", "./build", "-o", "../bin/plane"}, preview}
+	operatorProgram = program{"bin/webapp-operator", []string{"build", "-o", "bin/webapp-operator", "./operators/cmd/webapp-operator"}, ""}
 )
 
-// build builds what is missing.
-func (s *stage) build(ctx context.Context) error {
-	s.plane = filepath.Join(s.root, planeProgram.path)
+// buildPlane builds a plane unless there is one.
+func (s *stage) buildPlane(ctx context.Context) error {
 	if named := os.Getenv("ARMATURE_PLANE"); named != "" {
 		s.plane = absolute(named)
-	} else if err := s.make(ctx, planeProgram); err != nil {
-		return err
+		return nil
 	}
+	s.plane = filepath.Join(s.root, planeProgram.path)
+	return s.make(ctx, planeProgram)
+}
+
+// buildOperator builds the operator unless there is one.
+func (s *stage) buildOperator(ctx context.Context) error {
 	if s.opts.Operator != "" {
 		return nil
 	}
@@ -76,9 +87,10 @@ func (s *stage) make(ctx context.Context, p program) error {
 	if _, err := os.Stat(filepath.Join(s.root, p.path)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	fmt.Fprint(s.out, p.intro)
 	s.tell("%s is missing and is built", p.path)
 	cmd := exec.Command("go", p.build...)
-	cmd.Dir, cmd.Env = s.root, append(os.Environ(), p.env...)
+	cmd.Dir, cmd.Env = s.root, append(os.Environ(), "GOWORK=off")
 	cmd.Stdout, cmd.Stderr = s.opts.Err, s.opts.Err
 	process, err := bound.StartGroup(cmd)
 	if err != nil {

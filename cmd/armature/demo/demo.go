@@ -1,12 +1,14 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/client-go/dynamic"
@@ -18,11 +20,13 @@ import (
 
 // Options say how the demo is run. The zero value is right.
 type Options struct {
-	Operator string           // program to run in place of bin/webapp-operator
-	After    Afterwards       // what happens to the plane
-	Patience time.Duration    // how long one step may take; 0 means a minute
-	Now      func() time.Time // nil means the system clock
-	Out, Err io.Writer        // nil means that nobody listens
+	Kubeconfig string           // file whose current context is the cluster to run on; empty means a plane
+	In         io.Reader        // answers whether the demo may change that cluster; nil means no
+	Operator   string           // program to run in place of bin/webapp-operator
+	After      Afterwards       // what happens to the plane
+	Patience   time.Duration    // how long one step may take; 0 means a minute, or five with Kubeconfig
+	Now        func() time.Time // nil means the system clock
+	Out, Err   io.Writer        // nil means that nobody listens
 }
 
 // Afterwards says what happens to the plane when the demo is over.
@@ -34,8 +38,11 @@ const (
 	Keep   Afterwards = "keep"
 )
 
-// namespace is where the sample lives: that of a kubeconfig which names none.
-const namespace = "default"
+// Commands of kubectl that prepare the demo.
+const (
+	waitForCRD  = "wait --for=condition=Established " + webappCRD
+	applySample = "apply -f operators/webapp/sample.yaml"
+)
 
 // Run runs the demo in the checkout that the working directory is in, and returns nil
 // when every step came true. Afterwards nothing of it runs but a plane that was to be
@@ -49,19 +56,17 @@ func Run(ctx context.Context, opts Options) error {
 	if err := s.checkNamed(); err != nil {
 		return err
 	}
-	fmt.Fprintln(s.out, "Armature: an operator at work on a real Kubernetes API, in less than a minute once everything is built")
+	fmt.Fprintln(s.out, "Armature: an operator at work on a real Kubernetes API")
 	fmt.Fprintln(s.out)
 	if s.scratch, err = newScratch(); err != nil {
 		return err
 	}
-	err = s.perform(ctx)
-	s.clear()
-	switch {
-	case err == nil:
+	if err = s.perform(ctx); err != nil && ctx.Err() != nil {
+		err = errors.New("interrupted; what the demo has started is stopped")
+	}
+	if err = errors.Join(err, s.clear(ctx)); err == nil {
 		s.farewell()
 		return nil
-	case ctx.Err() != nil:
-		err = errors.New("interrupted; what the demo has started is stopped")
 	}
 	if s.opts.After == Keep && s.kubeconfig != "" {
 		err = fmt.Errorf("%w\nthe plane stays up: export KUBECONFIG=%s", err, s.kubeconfig)
@@ -71,13 +76,24 @@ func Run(ctx context.Context, opts Options) error {
 
 // perform is the demo from the first build to the last step.
 func (s *stage) perform(ctx context.Context) error {
-	if err := s.build(ctx); err != nil {
+	setUp := []func(context.Context) error{s.buildPlane, s.buildOperator, s.startPlane, s.preparePlane}
+	upgradedImage := "frontend:2.1.0"
+	if s.opts.Kubeconfig != "" {
+		setUp = []func(context.Context) error{s.joinCluster, s.buildOperator, s.prepareCluster}
+		upgradedImage = filepath.Base(pauseImage)
+	}
+	for _, do := range setUp {
+		if err := do(ctx); err != nil {
+			return err
+		}
+	}
+	if err := s.startOperator(); err != nil {
 		return err
 	}
-	if err := s.raise(ctx); err != nil {
+	if err := s.live(ctx); err != nil {
 		return err
 	}
-	for i, step := range script() {
+	for i, step := range script(upgradedImage) {
 		if err := s.play(ctx, i+1, step); err != nil {
 			return err
 		}
@@ -95,16 +111,24 @@ type stage struct {
 	scratch    *scratch
 	plane      string // the program
 	planeDir   string
-	kubeconfig string
+	kubeconfig string // value of KUBECONFIG
+	namespace  string // of the sample
 	cast       []*actor
 	dynamic    dynamic.Interface
 	reader     *tree.Reader
 	begun      time.Time
+
+	kubectlCommand               []string // the program and its first arguments
+	createdNamespace, createdCRD bool     // on the user's cluster
 }
 
 func newStage(opts Options) *stage {
-	if opts.Patience == 0 {
-		opts.Patience = time.Minute
+	if opts.Kubeconfig != "" { // real nodes pull images and attach volumes
+		opts.Patience = cmp.Or(opts.Patience, 5*time.Minute)
+	}
+	opts.Patience = cmp.Or(opts.Patience, time.Minute)
+	if opts.In == nil {
+		opts.In = strings.NewReader("")
 	}
 	if opts.Now == nil {
 		opts.Now = time.Now //nolint:forbidigo // the system clock is what nil means
@@ -123,34 +147,17 @@ func (s *stage) tell(format string, args ...any) {
 	fmt.Fprintf(s.out, "%5.1fs  %s\n", s.now().Sub(s.begun).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// raise brings plane, operator and sample up, until the sample is ready.
-func (s *stage) raise(ctx context.Context) error {
-	if err := s.startPlane(ctx); err != nil {
-		return err
-	}
+// preparePlane creates the CRD and the sample on a plane.
+func (s *stage) preparePlane(ctx context.Context) error {
+	s.namespace, s.kubectlCommand = "default", []string{s.plane, "kubectl", "--dir", s.planeDir}
 	cfg, err := clientcmd.BuildConfigFromFlags("", s.kubeconfig)
 	if err != nil {
 		return err
 	}
-	cfg.QPS = -1
-	cfg.UserAgent = "armature-demo"
-	cfg.WarningHandler = rest.NoWarnings{} // about old kinds, which are looked at like all others
-	if s.dynamic, err = dynamic.NewForConfig(cfg); err != nil {
+	if err := s.newClients(cfg); err != nil {
 		return err
 	}
-	if s.reader, err = tree.New(cfg, tree.Options{}); err != nil {
-		return err
-	}
-	for _, command := range []string{
-		"apply -f operators/webapp/crd",
-		"wait --for=condition=Established crd/webapps.examples.armature.dev",
-	} {
-		if err := s.kubectl(ctx, command); err != nil {
-			return err
-		}
-	}
-	s.tell("the operator starts: %s", s.short(s.operator()))
-	if err := s.startOperator(); err != nil {
+	if err := s.kubectl(ctx, "apply -f operators/webapp/crd", waitForCRD); err != nil {
 		return err
 	}
 	if s.opts.After == Keep { // an earlier demo may have left it half way
@@ -158,10 +165,19 @@ func (s *stage) raise(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := s.kubectl(ctx, "apply -f operators/webapp/sample.yaml"); err != nil {
+	return s.kubectl(ctx, applySample)
+}
+
+// newClients creates the clients with which the demo watches.
+func (s *stage) newClients(cfg *rest.Config) (err error) {
+	cfg.QPS = -1
+	cfg.UserAgent = "armature-demo"
+	cfg.WarningHandler = rest.NoWarnings{} // about old kinds, which are looked at like all others
+	if s.dynamic, err = dynamic.NewForConfig(cfg); err != nil {
 		return err
 	}
-	return s.live(ctx)
+	s.reader, err = tree.New(cfg, tree.Options{})
+	return err
 }
 
 // treeEvery is how often the live tree is read, and treePause how long a log is spared
@@ -176,7 +192,7 @@ func (s *stage) live(ctx context.Context) error {
 	fmt.Fprintln(s.out)
 	ctx, stop := s.attentive(ctx)
 	defer stop()
-	ref := tree.Ref{Resource: webapp.resource, Kind: webapp.kind, Namespace: namespace, Name: webapp.name}
+	ref := tree.Ref{Resource: webapp.resource, Kind: webapp.kind, Namespace: s.namespace, Name: webapp.name}
 	screen := tree.NewScreen(s.out)
 	var last time.Time
 	var seen tree.Node
@@ -204,6 +220,10 @@ func (s *stage) live(ctx context.Context) error {
 // farewell says what a person can do next.
 func (s *stage) farewell() {
 	fmt.Fprintf(s.out, "\nAll steps came true, %.0fs in all. ", s.now().Sub(s.begun).Seconds())
+	if s.opts.Kubeconfig != "" {
+		fmt.Fprintln(s.out, "Next: docs/guides/first-operator.md")
+		return
+	}
 	plane, kubectl := s.short(s.plane), s.short(s.plane)+" kubectl"
 	if s.opts.After == Keep {
 		kubectl += " --dir " + s.planeDir
@@ -217,12 +237,14 @@ func (s *stage) farewell() {
 	fmt.Fprintf(s.out, "  %s apply -f operators/webapp/sample.yaml && bin/armature tree webapp/shop --watch\n", kubectl)
 }
 
-// clear ends what the demo has started, in reverse order, and removes its directory.
-func (s *stage) clear() {
+// clear ends what the demo has started, in reverse order, and removes what it has created.
+func (s *stage) clear(ctx context.Context) error {
+	defer s.scratch.remove()
 	for _, a := range slices.Backward(s.cast) {
 		a.process.Stop(mercy)
 	}
-	s.scratch.remove()
+	s.cast = nil
+	return s.cleanCluster(ctx)
 }
 
 // short is a path as it is seen from the checkout.

@@ -83,7 +83,7 @@ func TestFields(t *testing.T) {
 
 // A path that cannot be read would be waited for in vain.
 func TestScriptIsSound(t *testing.T) {
-	for _, step := range script() {
+	for _, step := range script("frontend:2.1.0") {
 		if step.name == "" || len(step.acts) == 0 {
 			t.Errorf("step %q has no name or shows nothing", step.name)
 		}

@@ -36,7 +36,7 @@ func (s *stage) play(ctx context.Context, number int, st step) error {
 func (s *stage) act(ctx context.Context, name string, a act) error {
 	ctx, stop := s.attentive(ctx)
 	defer stop()
-	r, err := observe(ctx, s.dynamic, a.want)
+	r, err := observe(ctx, s.dynamic, s.namespace, a.want)
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (s *stage) failed(ctx context.Context, name, problem string, about ...subje
 		if of.selector != "" {
 			continue
 		}
-		obj, err := s.dynamic.Resource(of.resource).Namespace(namespace).Get(ctx, of.name, metav1.GetOptions{})
+		obj, err := s.dynamic.Resource(of.resource).Namespace(s.namespace).Get(ctx, of.name, metav1.GetOptions{})
 		if err != nil {
 			lines = append(lines, fmt.Sprintf("%s: %v", of.short(), err))
 			continue
@@ -113,7 +113,7 @@ func nothingLeft(ctx context.Context, s *stage) error {
 	ctx, stop := s.attentive(ctx)
 	defer stop()
 	for {
-		left, err := s.reader.Labelled(ctx, namespace)
+		left, err := s.reader.Labelled(ctx, s.namespace)
 		switch cause := context.Cause(ctx); {
 		case errors.Is(cause, errOutOfPatience):
 			return s.failed(ctx, "Delete it", fmt.Sprintf("with the label of a component there are still %v", left))

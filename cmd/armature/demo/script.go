@@ -66,7 +66,8 @@ var (
 
 // script is what the demo shows, in this order. The sample is the WebApp shop of
 // version 1.9.0, with two frontend pods, one of the backend and a metrics exporter.
-func script() []step {
+// upgradedImage is the frontend's image at version 2.1.0.
+func script(upgradedImage string) []step {
 	return []step{
 		{"Scale it: edit the resource", []act{{
 			`patch webapp shop --type=merge -p {"spec":{"replicas":3}}`, []want{
@@ -93,7 +94,7 @@ func script() []step {
 		{"Change the version: what was made for 1.x alone goes", []act{{
 			`patch webapp shop --type=merge -p {"spec":{"version":"2.1.0"}}`, []want{
 				{webapp, path(".spec.version"), becomes("2.1.0")},
-				{frontend, image(), becomes("frontend:2.1.0")},
+				{frontend, image(), becomes(upgradedImage)},
 				{frontend, named("env", ".spec.template.spec.containers[0].env[*].name"), becomes("BACKEND")},
 				{webapp, state("Ready"), becomes("True Healthy")},
 			},

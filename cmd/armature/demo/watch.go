@@ -32,7 +32,7 @@ type event struct {
 
 // observe notes the values of all fields, and goes on watching them until the context
 // ends.
-func observe(ctx context.Context, client dynamic.Interface, wants []want) (*record, error) {
+func observe(ctx context.Context, client dynamic.Interface, namespace string, wants []want) (*record, error) {
 	r := &record{
 		wants: wants, values: make([][]string, len(wants)), current: make([]bool, len(wants)),
 		objects: map[subject]map[types.UID]*unstructured.Unstructured{}, events: make(chan event),
@@ -41,7 +41,7 @@ func observe(ctx context.Context, client dynamic.Interface, wants []want) (*reco
 		if _, ok := r.objects[w.of]; ok {
 			continue
 		}
-		if err := r.follow(ctx, client, w.of); err != nil {
+		if err := r.follow(ctx, client.Resource(w.of.resource).Namespace(namespace), w.of); err != nil {
 			return nil, fmt.Errorf("watching %s: %w", w.of.short(), err)
 		}
 	}
@@ -52,12 +52,11 @@ func observe(ctx context.Context, client dynamic.Interface, wants []want) (*reco
 }
 
 // follow reads a subject and watches it from there on.
-func (r *record) follow(ctx context.Context, client dynamic.Interface, of subject) error {
+func (r *record) follow(ctx context.Context, api dynamic.ResourceInterface, of subject) error {
 	options := metav1.ListOptions{LabelSelector: of.selector}
 	if of.selector == "" {
 		options.FieldSelector = "metadata.name=" + of.name
 	}
-	api := client.Resource(of.resource).Namespace(namespace)
 	list, err := api.List(ctx, options)
 	if err != nil {
 		return err
