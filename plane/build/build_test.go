@@ -3,7 +3,9 @@ package main
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -165,6 +167,21 @@ func TestPruneKeepsTheLastUsed(t *testing.T) {
 	for name, want := range map[string]bool{"plane-a": true, "plane-b": true, "plane-c": false, "plane-a.part": true, "other": true} {
 		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
 			t.Errorf("%s: there is %t, want %t", name, err == nil, want)
+		}
+	}
+}
+
+// If the settings of the compilers counted for Go's cache, linking would compile everything again.
+func TestLinkFindsWhatWasCompiled(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "go.mod"), "module example.com/small\n\ngo 1.26\n")
+	write(t, filepath.Join(dir, "main.go"), "package main\n\nfunc main() {} // "+dir) // which no cache has
+	link := goCommand(t.Context(), append([]string{"build", "-v"}, compilerFlags...)...)
+	for i, cmd := range []*exec.Cmd{compileCommand(t.Context(), 2), link} {
+		cmd.Dir = dir
+		p := &progress{out: io.Discard}
+		if err := p.run(t.Context(), cmd); err != nil || (p.done > 0) != (i == 0) {
+			t.Errorf("%s compiled %d packages: %v", cmd, p.done, err)
 		}
 	}
 }

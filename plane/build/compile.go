@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,14 +25,29 @@ func compile(ctx context.Context, m module, out string) error {
 	}
 	p.say(announce(total))
 	p.expect(total)
-	args := append([]string{"build", "-v"}, compilerFlags...)
-	cmd := goCommand(ctx, append(args, "-o", out, ".")...)
-	cmd.Dir = m.dir
-	if err := p.run(ctx, cmd); err != nil {
-		return err
+	link := goCommand(ctx, slices.Concat([]string{"build"}, compilerFlags, []string{"-o", out, "."})...)
+	for _, cmd := range []*exec.Cmd{compileCommand(ctx, runtime.GOMAXPROCS(0)), link} {
+		cmd.Dir = m.dir
+		if err := p.run(ctx, cmd); err != nil {
+			return err
+		}
 	}
 	p.say(fmt.Sprintf("plane is built after %s", p.elapsed()))
 	return nil
+}
+
+// fewCores is how many cores the packages keep busy when each compiler has one thread.
+const fewCores = 4
+
+// compileCommand compiles all packages into Go's cache, with settings that save CPU and that the
+// cache ignores. It does not link, because the linker needs more memory than they allow.
+func compileCommand(ctx context.Context, cores int) *exec.Cmd {
+	cmd := goCommand(ctx, slices.Concat([]string{"list", "-export", "-v", fmt.Sprint("-p=", cores)}, compilerFlags, []string{"."})...)
+	cmd.Env = append(cmd.Env, "GOGC=off", "GOMEMLIMIT=1GiB") // most compilers exit before they have to collect
+	if cores <= fewCores {
+		cmd.Env = append(cmd.Env, "GOMAXPROCS=1")
+	}
+	return cmd
 }
 
 // missing counts the packages that Go would have to compile. The first time it
