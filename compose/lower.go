@@ -208,13 +208,13 @@ func (l *lowering) setOrigins(rule versionedRule, at position, origin Origin, lo
 	for _, c := range lowered.Components {
 		c.Origin = origin.derive(by, fmt.Sprintf("component %s of type %s", c.Name, c.Type), c.Sources)
 		c.Traits = l.setTraitOrigins(by, c.Origin, c.Traits)
-		l.checkTypeKnown(c.Origin, "component", c.Type, l.registry.componentTypes())
+		l.checkTypeKnown(c.Origin, "component", c.Type, l.registry.hasComponentType)
 		out.Components = append(out.Components, c)
 	}
 	out.Traits = l.setTraitOrigins(by, origin, lowered.Traits)
 	for _, e := range lowered.Policies {
 		e.Origin = origin.derive(by, fmt.Sprintf("policy entry %s of type %s", e.Name, e.Type), e.Sources)
-		l.checkTypeKnown(e.Origin, "policy entry", e.Type, l.registry.entryTypes())
+		l.checkTypeKnown(e.Origin, "policy entry", e.Type, l.registry.hasEntryType)
 		out.Policies = append(out.Policies, e)
 	}
 	return out
@@ -231,15 +231,15 @@ func (l *lowering) setTraitOrigins(by string, origin Origin, traits []Trait) []T
 		}
 		t.Origin = origin.derive(by, "trait "+t.Type, t.Sources)
 		t.Origin.Trait = t.Type
-		l.checkTypeKnown(t.Origin, "trait", t.Type, l.registry.traitTypes())
+		l.checkTypeKnown(t.Origin, "trait", t.Type, l.registry.hasTraitType)
 		all = append(all, t)
 	}
 	return all
 }
 
 // checkTypeKnown reports an element of unknown type that a rule has made.
-func (l *lowering) checkTypeKnown(o Origin, what, name string, types []string) {
-	if !slices.Contains(types, name) {
+func (l *lowering) checkTypeKnown(o Origin, what, name string, known func(string) bool) {
+	if !known(name) {
 		l.report(o, fmt.Sprintf("the rule makes a %s of type %s, which there is not", what, name))
 	}
 }

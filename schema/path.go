@@ -33,12 +33,12 @@ func At(fields ...string) Path {
 // Field returns the path to a field, or to the entry of a map, of the value at p. It shares no
 // memory with p.
 func (p Path) Field(name string) Path {
-	return append(slices.Clip(slices.Clone(p)), Step{Key: name})
+	return append(append(make(Path, 0, len(p)+1), p...), Step{Key: name})
 }
 
 // Item returns the path to an item of the list at p. It shares no memory with p.
 func (p Path) Item(index int) Path {
-	return append(slices.Clip(slices.Clone(p)), Step{Index: index, Item: true})
+	return append(append(make(Path, 0, len(p)+1), p...), Step{Index: index, Item: true})
 }
 
 // Compare orders paths step by step: items by number, keys as text, and the shorter path first.

@@ -140,34 +140,36 @@ func Of(object map[string]any) Value { return Value{raw: object, root: object} }
 // Select returns the values that a pattern selects. Dots separate its steps: a|b selects both
 // fields, * all items of a list or entries of a map, and a? the field even if it is absent.
 func (v Value) Select(pattern string) []Value {
-	v.path = append(make(schema.Path, 0, len(v.path)+strings.Count(pattern, ".")+1), v.path...)
-	return v.appendSelected(nil, pattern)
+	var buffer [16]schema.Step // most patterns select nothing, and then allocate nothing
+	return appendSelected(nil, v.root, v.raw, append(buffer[:0], v.path...), pattern)
 }
 
-func (v Value) appendSelected(all []Value, pattern string) []Value {
+func appendSelected(all []Value, root map[string]any, raw any, at schema.Path, pattern string) []Value {
 	if pattern == "" {
-		return append(all, Value{v.raw, v.root, slices.Clone(v.path)})
+		return append(all, Value{raw, root, append(schema.Path{}, at...)})
 	}
 	step, rest, _ := strings.Cut(pattern, ".")
 	step, always := strings.CutSuffix(step, "?")
-	enter := func(s schema.Step, raw any) {
-		if raw != nil || always {
-			all = Value{raw, v.root, append(v.path, s)}.appendSelected(all, rest)
+	enter := func(s schema.Step, inner any) {
+		if inner != nil || always {
+			all = appendSelected(all, root, inner, append(at, s), rest)
 		}
 	}
-	fields, _ := v.raw.(map[string]any)
-	if step != "*" {
+	fields, _ := raw.(map[string]any)
+	items, _ := raw.([]any)
+	switch {
+	case step != "*":
 		for key := range strings.SplitSeq(step, "|") {
 			enter(schema.Step{Key: key}, fields[key])
 		}
-		return all
-	}
-	for _, key := range slices.Sorted(maps.Keys(fields)) {
-		enter(schema.Step{Key: key}, fields[key])
-	}
-	items, _ := v.raw.([]any)
-	for i, item := range items {
-		enter(schema.Step{Index: i, Item: true}, item)
+	case fields != nil:
+		for _, key := range slices.Sorted(maps.Keys(fields)) {
+			enter(schema.Step{Key: key}, fields[key])
+		}
+	default:
+		for i, item := range items {
+			enter(schema.Step{Index: i, Item: true}, item)
+		}
 	}
 	return all
 }

@@ -29,7 +29,8 @@ type Options struct {
 	Flows func(component compose.Origin) []compose.Flow
 }
 
-// Extension returns the policy entry network, and the synthesis of policies.
+// Extension returns the policy entry network, and the synthesis of policies. The specs of an
+// application's policies share memory, so copy one before changing it.
 func Extension(o Options) compose.Extension {
 	ports := property.Objects("the ports to connect to; defaults to all that the target declares", property.Fields{
 		"port":     property.Required(property.Integer("the number")),

@@ -16,33 +16,49 @@ import (
 	"github.com/armature-go/armature/compose/lint"
 )
 
+// writer keeps the selectors, peers and ports that the policies of an application share. As copies
+// they would take a fifth of the memory of a large build.
+type writer map[string]tree
+
+// share returns the first part that had the key.
+func (w writer) share(key string, part tree) tree {
+	if w[key] == nil {
+		w[key] = part
+	}
+	return w[key]
+}
+
+func (w writer) writeSelector(set labels.Set) tree {
+	return w.share("selector "+set.String(), manifest.Selector(set))
+}
+
 // writePolicies returns the policies of the isolated nodes, by component.
 func (n *network) writePolicies() map[string][]*compose.Object {
-	all := map[string][]*compose.Object{}
+	all, w := map[string][]*compose.Object{}, writer{}
 	for _, d := range n.nodes {
 		add := func(suffix, direction string, rules []any) {
-			all[d.component.Name] = append(all[d.component.Name], d.newPolicy(suffix, direction, rules))
+			all[d.component.Name] = append(all[d.component.Name], w.newPolicy(d, suffix, direction, rules))
 		}
 		routes := slices.DeleteFunc(slices.Clone(d.in.edges), func(e edge) bool { return e.role != compose.FlowRoute })
 		others := slices.DeleteFunc(slices.Clone(d.in.edges), func(e edge) bool { return e.role == compose.FlowRoute })
 		if d.in.isolated && len(routes) > 0 {
-			add("allow-ingress-traffic", "Ingress", d.writeRules("from", routes))
+			add("allow-ingress-traffic", "Ingress", w.writeRules(d, "from", routes))
 		}
 		if d.in.isolated && len(others) > 0 {
-			add("allow-endpoint-ingress", "Ingress", d.writeRules("from", others))
+			add("allow-endpoint-ingress", "Ingress", w.writeRules(d, "from", others))
 		}
 		if d.in.isolated && len(d.in.edges) == 0 && d.pods != nil {
 			add("deny-ingress", "Ingress", nil)
 		}
 		if d.out.isolated {
-			add("allow-egress-traffic", "Egress", d.writeRules("to", d.out.edges))
+			add("allow-egress-traffic", "Egress", w.writeRules(d, "to", d.out.edges))
 		}
 	}
 	return all
 }
 
-func (d *node) newPolicy(suffix, direction string, rules []any) *compose.Object {
-	spec := tree{"podSelector": manifest.Selector(d.ensureSelector()), "policyTypes": []any{direction}}
+func (w writer) newPolicy(d *node, suffix, direction string, rules []any) *compose.Object {
+	spec := tree{"podSelector": w.writeSelector(d.ensureSelector()), "policyTypes": []any{direction}}
 	if len(rules) > 0 {
 		spec[strings.ToLower(direction)] = rules
 	}
@@ -59,7 +75,7 @@ func (d *node) ensureSelector() map[string]string {
 }
 
 // writeRules returns one rule for each peer, since a rule with several gives each the ports of all.
-func (d *node) writeRules(field string, edges []edge) []any {
+func (w writer) writeRules(d *node, field string, edges []edge) []any {
 	byPeer := map[string][]edge{}
 	for _, e := range edges {
 		key := fmt.Sprint(e.peer.namespace, " ", labels.Set(e.peer.ensureSelector()), e.peer.block)
@@ -67,8 +83,8 @@ func (d *node) writeRules(field string, edges []edge) []any {
 	}
 	var rules []any
 	for _, key := range slices.Sorted(maps.Keys(byPeer)) {
-		rule := tree{field: []any{byPeer[key][0].peer.writePeer(d.namespace)}}
-		if ports := writePorts(byPeer[key]); len(ports) > 0 {
+		rule := tree{field: []any{w.share("peer "+key+d.namespace, w.writePeer(byPeer[key][0].peer, d.namespace))}}
+		if ports := w.writePorts(byPeer[key]); len(ports) > 0 {
 			rule["ports"] = ports
 		}
 		rules = append(rules, rule)
@@ -77,24 +93,24 @@ func (d *node) writeRules(field string, edges []edge) []any {
 }
 
 // writePeer returns the node as a peer of a policy in a namespace.
-func (d *node) writePeer(namespace string) tree {
+func (w writer) writePeer(d *node, namespace string) tree {
 	if d.block != nil {
 		return tree{"ipBlock": maps.Clone(d.block)}
 	}
 	peer := tree{}
 	if selector := d.ensureSelector(); len(selector) > 0 {
-		peer["podSelector"] = manifest.Selector(selector)
+		peer["podSelector"] = w.writeSelector(selector)
 	}
 	if d.namespace == "*" {
 		peer["namespaceSelector"] = tree{}
 	} else if d.namespace != namespace || len(peer) == 0 {
-		peer["namespaceSelector"] = manifest.Selector(map[string]string{corev1.LabelMetadataName: d.namespace})
+		peer["namespaceSelector"] = w.writeSelector(map[string]string{corev1.LabelMetadataName: d.namespace})
 	}
 	return peer
 }
 
 // writePorts returns the ports of edges, numbers before names; nil if an edge takes all ports.
-func writePorts(edges []edge) []any {
+func (w writer) writePorts(edges []edge) []any {
 	var ports []port
 	for _, e := range edges {
 		if len(e.ports) == 0 {
@@ -111,7 +127,7 @@ func writePorts(edges []edge) []any {
 		if p.number.Type == intstr.String {
 			number = p.number.StrVal
 		}
-		all = append(all, tree{"port": number, "protocol": p.protocol})
+		all = append(all, w.share("port "+p.protocol+p.number.String(), tree{"port": number, "protocol": p.protocol}))
 	}
 	return all
 }

@@ -47,6 +47,13 @@ func templateLints(template string) []compose.Lint {
 		lint.Range("spec.startingDeadlineSeconds|successfulJobsHistoryLimit|failedJobsHistoryLimit", 0, math.MaxInt32),
 		manifest.LabelsLint(template + ".metadata.labels"),
 		manifest.LabelsLint(pod + ".nodeSelector"),
+		manifest.ReferenceLint(pod + ".serviceAccountName|priorityClassName"),
+		lint.Enum(pod+".tolerations.*.operator", "Equal", "Exists", "Lt", "Gt"),
+		lint.Enum(pod+".tolerations.*.effect", "NoSchedule", "PreferNoSchedule", "NoExecute"),
+		lint.Rule(pod+".tolerations.*", "a toleration has either the operator Exists and no value, or a key", "add key, or write operator: Exists without value", func(v value) bool {
+			exists := v.Get("operator").Is("Exists")
+			return exists && v.Has("value") || !exists && !v.Has("key")
+		}),
 		lint.Unique(pod, "containers|initContainers.*.name", "another container has this name", nil),
 		lint.Rule(container+".volumeMounts.*.name", "the pod has no volume of this name", "add it to volumes", func(v value) bool {
 			return !v.Root().Contains(pod+".volumes.*.name", v.Text()) && !v.Root().Contains("spec.volumeClaimTemplates.*.metadata.name", v.Text())
@@ -69,6 +76,9 @@ func containerLints(container string) []compose.Lint {
 		lint.Required(container + ".env.*.valueFrom.secretKeyRef|configMapKeyRef.name|key"),
 		lint.ExactlyOne(container+".envFrom.*", "secretRef", "configMapRef"),
 		lint.Required(container + ".envFrom.*.secretRef|configMapRef.name"),
+		manifest.ReferenceLint(container + ".envFrom.*.*.name"),
+		manifest.ReferenceLint(container + ".env.*.valueFrom.*.name"),
+		lint.Rule(container+".env.*.valueFrom.secretKeyRef|configMapKeyRef.key", "no Secret or ConfigMap can have this key", "use letters, digits, -, _ and .", lint.Fails(validation.IsConfigMapKey)),
 		lint.Required(container + ".volumeMounts.*.name|mountPath"),
 		lint.Unique(container, "volumeMounts.*.mountPath", "another volume is mounted at this path", path.Clean),
 		lint.ExactlyOne(container+".lifecycle.postStart|preStop", "exec", "httpGet", "sleep"),

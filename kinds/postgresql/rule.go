@@ -14,12 +14,14 @@ import (
 
 // Extension returns the component type of this package. Its components become those of package
 // cnpg, so register that extension, too.
-func Extension() compose.Extension { return compose.Extension{ComponentRules: []compose.Rule{rule{}}} }
+func Extension() compose.Extension {
+	return compose.Extension{ComponentRules: []compose.Rule{rule{propertiesSchema()}}}
+}
 
-type rule struct{}
+type rule struct{ properties schema.Property }
 
-func (rule) About() compose.About {
-	return compose.About{Type: "postgresql", Summary: "a PostgreSQL database, with its pooler, its backups and databases", Schema: propertiesSchema(), Tier: compose.TierServices}
+func (r rule) About() compose.About {
+	return compose.About{Type: "postgresql", Summary: "a PostgreSQL database, with its pooler, its backups and databases", Schema: r.properties, Tier: compose.TierServices}
 }
 
 func (rule) Revision() string { return "v1" }

@@ -166,6 +166,7 @@ func compileRulesets(t *testing.T, c client.Client) map[string]string {
 				type filter hook %[1]s priority 0
 				ct state established,related accept
 				tcp dport 7000 accept
+				tcp sport 7000 accept
 				%s
 				reject with tcp reset
 				reject

@@ -38,6 +38,7 @@ func ClaimLints(spec string) []compose.Lint {
 	return []compose.Lint{
 		lint.Rule(spec+".resources.requests.storage?", "a claim needs a size above zero", "write a size such as 10Gi, or set defaults.storageSize in the policy",
 			func(v lint.Value) bool { return v.Quantity().Sign() <= 0 }),
+		ReferenceLint(spec + ".storageClassName"),
 		lint.Required(spec + ".accessModes"),
 		lint.Rule(spec+".accessModes", "ReadWriteOncePod excludes other access modes", "keep one of them",
 			func(v lint.Value) bool { return v.Len() > 1 && v.Contains("*", "ReadWriteOncePod") }),

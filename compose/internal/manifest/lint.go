@@ -28,6 +28,12 @@ func NameLint(pattern string) compose.Lint {
 	return lint.Rule(pattern, "this name is not a DNS label", "use up to 63 lower case letters, digits and -", lint.Fails(validation.IsDNS1123Label))
 }
 
+// ReferenceLint checks the names of other objects. An empty one names none.
+func ReferenceLint(pattern string) compose.Lint {
+	return lint.Rule(pattern, "no object can have this name", "use lower case letters, digits, - and .",
+		func(v lint.Value) bool { return v.IsSet() && len(validation.IsDNS1123Subdomain(v.Text())) > 0 })
+}
+
 // PortLint checks the numbers and names of ports.
 func PortLint(pattern string) compose.Lint {
 	return lint.Rule(pattern, "this is not a valid port", "a number is from 1 to 65535; a name has up to 15 lower case letters, digits and -", func(v lint.Value) bool {
