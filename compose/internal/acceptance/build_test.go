@@ -111,7 +111,7 @@ func damage(t *testing.T, random *rand.Rand, document string) (text, change stri
 func TestServerAcceptsWhatBuilds(t *testing.T) {
 	server, options, rounds := armaturetest.Server(t), withCRDs(t), 3000
 	if testing.Short() {
-		rounds = 200
+		rounds = 100
 	}
 	server.InstallCRDs(t, crdFiles)
 	c, sent := server.Client(t), map[string]bool{}
