@@ -7,7 +7,8 @@
 // applications; components are lowered, that is rewritten by rules until no rule has
 // anything to say; each component is read by its [Handler] into objects; the policy sets defaults and refuses; traits change and add
 // objects; all objects together are checked against the policy once more, against the
-// definitions of their kinds, and against each other.
+// definitions of their kinds, and against each other. A [Synthesizer] adds what follows from a
+// whole application, such as network policies.
 //
 // What types of components there are is data of a [Registry], which refuses conflicts
 // when the program starts. Problems are values with the place that the author wrote;
