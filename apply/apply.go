@@ -31,6 +31,9 @@ type Options struct {
 	Kinds          *kind.Table      // nil means [kind.Builtin]
 	Minor          int              // minor version of the API server, on which it depends what can be changed; 0 means the newest one known
 
+	// FormerFinalizers are finalizers that this controller used before. They count as its own.
+	FormerFinalizers []string
+
 	// AdoptableKinds are the kinds, as Kind or Kind.group, whose objects an owner may take over
 	// by its own [AdoptAnnotation]; nil means none.
 	AdoptableKinds []string
@@ -51,6 +54,7 @@ type Applier struct {
 	now                  func() time.Time
 	controller           string
 	formerManagers       []string
+	formerFinalizers     []string
 	kinds                *kind.Table
 	serverMinor          int
 	records              records
@@ -68,7 +72,7 @@ type Applier struct {
 func New(c client.Client, controller string, opts Options) *Applier {
 	a := &Applier{
 		client: c, apiReader: c, now: time.Now, controller: controller, formerManagers: slices.Concat(opts.FormerManagers, opts.Former), kinds: builtin, serverMinor: opts.Minor, //nolint:forbidigo // the system clock is the default
-		fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds,
+		fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers,
 	}
 	if reader := cmp.Or(opts.APIReader, opts.Live); reader != nil {
 		a.apiReader = reader

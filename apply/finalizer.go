@@ -15,25 +15,41 @@ import (
 // deleted.
 func (a *Applier) Finalizer() string { return "armature.dev/" + object.Name(0, a.controller) }
 
-// HasFinalizer reports whether the owner, as it was read, has this controller's finalizer.
+// HasFinalizer reports whether the owner, as it was read, has this controller's finalizer or one of
+// [Options.FormerFinalizers].
 func (a *Applier) HasFinalizer(owner object.Object) bool {
-	return slices.Contains(owner.GetFinalizers(), a.Finalizer())
+	return slices.ContainsFunc(owner.GetFinalizers(), a.isOwnFinalizer)
 }
 
-// RemoveFinalizer removes this controller's finalizer from the owner, in the cluster and in the
+func (a *Applier) isOwnFinalizer(name string) bool {
+	return name == a.Finalizer() || slices.Contains(a.formerFinalizers, name)
+}
+
+// ownFinalizers returns the current and former finalizers of this controller on the owner.
+func (a *Applier) ownFinalizers(owner object.Object) []string {
+	return slices.DeleteFunc(slices.Clone(owner.GetFinalizers()), func(name string) bool { return !a.isOwnFinalizer(name) })
+}
+
+// isFinalizerCurrent reports whether the owner has this controller's finalizer, and no former one.
+func (a *Applier) isFinalizerCurrent(owner object.Object) bool {
+	return slices.Equal(a.ownFinalizers(owner), []string{a.Finalizer()})
+}
+
+// RemoveFinalizer removes this controller's finalizers from the owner, in the cluster and in the
 // object given. An owner that is gone or has no such finalizer is no error. A
 // [*condition.WaitError] says that the owner has changed, and that nothing was written.
 func (a *Applier) RemoveFinalizer(ctx context.Context, owner object.Object) error {
-	at := slices.Index(owner.GetFinalizers(), a.Finalizer())
-	if at < 0 {
+	if !a.HasFinalizer(owner) {
 		return nil
 	}
-	path := fmt.Sprintf("/metadata/finalizers/%d", at)
-	err := a.patchFinalizers(ctx, owner, []patchStep{
-		{Op: "test", Path: "/metadata/uid", Value: owner.GetUID()},
-		{Op: "test", Path: path, Value: a.Finalizer()},
-		{Op: "remove", Path: path},
-	})
+	steps := []patchStep{{Op: "test", Path: "/metadata/uid", Value: owner.GetUID()}}
+	for at, name := range slices.Backward(owner.GetFinalizers()) {
+		if a.isOwnFinalizer(name) {
+			path := fmt.Sprintf("/metadata/finalizers/%d", at)
+			steps = append(steps, patchStep{Op: "test", Path: path, Value: name}, patchStep{Op: "remove", Path: path})
+		}
+	}
+	err := a.patchFinalizers(ctx, owner, steps)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
@@ -41,12 +57,12 @@ func (a *Applier) RemoveFinalizer(ctx context.Context, owner object.Object) erro
 }
 
 // addFinalizer adds the finalizer to the owner, in the cluster and in the object given, unless it is
-// there.
+// there. The same write removes former finalizers, so the owner is never without one.
 func (a *Applier) addFinalizer(ctx context.Context, owner object.Object) error {
-	if a.HasFinalizer(owner) {
+	if a.isFinalizerCurrent(owner) {
 		return nil
 	}
-	all := append(slices.Clone(owner.GetFinalizers()), a.Finalizer())
+	all := append(slices.DeleteFunc(slices.Clone(owner.GetFinalizers()), a.isOwnFinalizer), a.Finalizer())
 	return a.patchFinalizers(ctx, owner, []patchStep{
 		{Op: "test", Path: "/metadata/uid", Value: owner.GetUID()},
 		{Op: "add", Path: "/metadata/finalizers", Value: all},
@@ -69,7 +85,7 @@ func (a *Applier) patchFinalizers(ctx context.Context, owner object.Object, step
 		return err
 	case err != nil:
 		return classifyError(err, "patch", key)
-	case live.GetUID() != owner.GetUID(), a.HasFinalizer(live) == a.HasFinalizer(owner):
+	case live.GetUID() != owner.GetUID(), slices.Equal(a.ownFinalizers(live), a.ownFinalizers(owner)):
 		return fmt.Errorf("patching the finalizers of %s: the server answered with %v", key.Short(), live.GetFinalizers())
 	}
 	owner.SetFinalizers(live.GetFinalizers())

@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -129,7 +130,7 @@ func (*Planner) Hold(context.Context, object.Object) error { return nil }
 
 // PlanFinalizer returns whether [Applier.EnsureFinalizer] would add the finalizer to the owner.
 func (p *Planner) PlanFinalizer(owner object.Object) (Result, error) {
-	if p.applier.HasFinalizer(owner) || owner.GetDeletionTimestamp() != nil {
+	if p.applier.isFinalizerCurrent(owner) || owner.GetDeletionTimestamp() != nil {
 		return Result{Op: object.OpNone, Live: owner}, nil
 	}
 	return p.planFinalizers(owner, FieldChange{Path: finalizersPath, New: p.applier.Finalizer(), Reason: "what it owns is to be gone before it is"})
@@ -140,7 +141,7 @@ func (p *Planner) PlanFinalizerRemoval(owner object.Object) (Result, error) {
 	if !p.applier.HasFinalizer(owner) {
 		return Result{Op: object.OpNone, Live: owner}, nil
 	}
-	return p.planFinalizers(owner, FieldChange{Path: finalizersPath, Old: p.applier.Finalizer(), Reason: "nothing has to be gone before it any more"})
+	return p.planFinalizers(owner, FieldChange{Path: finalizersPath, Reason: "nothing has to be gone before it any more"})
 }
 
 const finalizersPath = "metadata.finalizers"
@@ -149,6 +150,9 @@ func (p *Planner) planFinalizers(owner object.Object, change FieldChange) (Resul
 	key, err := object.KeyOf(p.applier.client.Scheme(), owner)
 	if err != nil {
 		return Result{}, err
+	}
+	if own := p.applier.ownFinalizers(owner); len(own) > 0 {
+		change.Old = strings.Join(own, ", ")
 	}
 	return newPlannedResult(Plan{Key: key, Op: object.OpUpdated, Changes: []FieldChange{change}}, owner), nil
 }

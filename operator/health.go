@@ -11,9 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
+const (
+	livenessPath  = "/healthz"
+	readinessPath = "/readyz"
+)
+
 // serveHealth adds a server to the manager that answers /healthz and /readyz. If the program is
 // not ready, /readyz says why.
-func serveHealth(ctx context.Context, mgr manager.Manager, address string, problems func(context.Context) []string) error {
+func serveHealth(ctx context.Context, mgr manager.Manager, address string, problems func(context.Context) []string, extensions extensionStarters) error {
 	if address == "" {
 		return nil
 	}
@@ -22,20 +27,24 @@ func serveHealth(ctx context.Context, mgr manager.Manager, address string, probl
 		return fmt.Errorf("serving health: %w", err)
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("/healthz", func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = fmt.Fprintln(w, "ok") // the client may have gone
+	mux.HandleFunc(livenessPath, func(w http.ResponseWriter, req *http.Request) {
+		writeHealth(w, extensions.problems(req))
 	})
-	mux.HandleFunc("/readyz", func(w http.ResponseWriter, req *http.Request) {
+	mux.HandleFunc(readinessPath, func(w http.ResponseWriter, req *http.Request) {
 		ctx, cancel := context.WithTimeout(req.Context(), time.Second)
 		defer cancel()
-		text := "ok"
-		if all := problems(ctx); len(all) > 0 {
-			w.WriteHeader(http.StatusServiceUnavailable)
-			text = strings.Join(all, "\n")
-		}
-		_, _ = fmt.Fprintln(w, text) // as above
+		writeHealth(w, append(problems(ctx), extensions.problems(req)...))
 	})
 	return mgr.Add(&manager.Server{
 		Name: "health", Listener: listener, Server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second},
 	})
+}
+
+func writeHealth(w http.ResponseWriter, problems []string) {
+	text := "ok"
+	if len(problems) > 0 {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		text = strings.Join(problems, "\n")
+	}
+	_, _ = fmt.Fprintln(w, text) // the client may have gone
 }

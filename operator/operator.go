@@ -50,6 +50,14 @@ type Options struct {
 	// such as templates/server.yaml. Its values.yaml is appended to the chart's. Nil means none.
 	Chart fs.FS
 
+	// Extensions are reconcilers and runnables that run beside the controllers.
+	Extensions []Extension
+
+	// FormerFinalizers are the finalizers that earlier versions of this operator put on the owners
+	// of Controllers. The operator treats them as its own: it replaces them with its finalizer where
+	// it needs one, and removes them otherwise. Components must do the cleanup that they stood for.
+	FormerFinalizers []string
+
 	// FormerManagers are the field managers of earlier versions of this operator, which nobody
 	// else uses. The operator takes over the fields that they own in its objects and statuses.
 	FormerManagers []string
@@ -64,6 +72,7 @@ type Options struct {
 func (o Options) spec() (*spec.Operator, error) {
 	op := &spec.Operator{
 		Name: o.Name, Version: version(o), Scheme: runtime.NewScheme(), Kinds: o.Kinds, CRDs: o.CRDs, FormerManagers: slices.Concat(o.FormerManagers, o.Former),
+		FormerFinalizers: o.FormerFinalizers, Webhooks: o.Webhooks,
 	}
 	for _, add := range append([]func(*runtime.Scheme) error{clientscheme.AddToScheme}, o.Scheme...) {
 		if err := add(op.Scheme); err != nil {
@@ -77,7 +86,9 @@ func (o Options) spec() (*spec.Operator, error) {
 		}
 		op.Controllers = append(op.Controllers, controller)
 	}
-	return op, nil
+	var err error
+	op.Extensions, err = resolveExtensions(op.Scheme, o.Extensions)
+	return op, err
 }
 
 func (c Controller) spec(scheme *runtime.Scheme) (*spec.Controller, error) {
@@ -237,8 +248,12 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 	if err != nil {
 		return err
 	}
+	extensions, err := addExtensions(mgr, op, opts.Extensions, informers, settings.Namespaces)
+	if err != nil {
+		return err
+	}
 	problems := func(ctx context.Context) []string { return append(webhooks.Problems(), all.problems(ctx, mgr)...) }
-	if err := serveHealth(ctx, mgr, settings.Health, problems); err != nil {
+	if err := serveHealth(ctx, mgr, settings.Health, problems, extensions); err != nil {
 		return err
 	}
 	defer func() {

@@ -89,7 +89,7 @@ func configureCacheSelectors(o *cache.Options, op *spec.Operator, controllers []
 		}
 		o.ByObject[obj] = cache.ByObject{Label: c.labels, Field: c.fields}
 	}
-	return nil
+	return exemptWatchedKinds(o, op, all)
 }
 
 // readSelections returns the selections of all controllers. It refuses those that hide objects

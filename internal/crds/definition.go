@@ -31,13 +31,27 @@ type Definition struct {
 			Kind   string `json:"kind"`
 			Plural string `json:"plural"`
 		} `json:"names"`
+		Conversion struct {
+			Strategy string `json:"strategy"`
+		} `json:"conversion"`
 		Versions []struct {
-			Name   string `json:"name"`
-			Schema struct {
+			Name    string `json:"name"`
+			Storage bool   `json:"storage"`
+			Schema  struct {
 				OpenAPIV3Schema map[string]any `json:"openAPIV3Schema"`
 			} `json:"schema"`
 		} `json:"versions"`
 	} `json:"spec"`
+}
+
+// StorageVersion returns the version in which the API server stores objects.
+func (d *Definition) StorageVersion() string {
+	for _, v := range d.Spec.Versions {
+		if v.Storage {
+			return v.Name
+		}
+	}
+	return ""
 }
 
 // Read reads the definitions of the operator, in the order of their files.

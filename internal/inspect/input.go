@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -42,6 +41,13 @@ func newInput(op *spec.Operator) (*input, error) {
 	}
 	set, problems := crd.Load(sources...)
 	if problems.Failed() {
+		return nil, &validationError{problems}
+	}
+	converted, err := convertedDefinitions(op)
+	if err != nil {
+		return nil, err
+	}
+	if set, problems = set.With(converted...); problems.Failed() {
 		return nil, &validationError{problems}
 	}
 	return &input{Operator: op, set: set, kinds: op.KindTable()}, nil
@@ -129,7 +135,7 @@ func (in *input) ownerKindsHint() string {
 // validates the resource and fills in defaults; else it refuses unknown fields.
 func (in *input) decodeOwner(ctx context.Context, tree map[string]any, namespace string) (*ownerInFile, schema.Problems) {
 	u := &unstructured.Unstructured{Object: maps.Clone(tree)}
-	index := slices.IndexFunc(in.Controllers, func(c *spec.Controller) bool { return c.GVK == u.GroupVersionKind() })
+	index := in.findController(u.GroupVersionKind())
 	if index < 0 {
 		return nil, schema.Problems{{
 			Code: schema.ObjectKind, Path: schema.At("kind"),
@@ -150,6 +156,10 @@ func (in *input) decodeOwner(ctx context.Context, tree map[string]any, namespace
 			return nil, verdict.Problems
 		}
 		u = &unstructured.Unstructured{Object: verdict.Object}
+	}
+	u, err := in.convertOwner(ctx, u, in.Controllers[index].GVK)
+	if err != nil {
+		return nil, schema.Problems{{Code: schema.ObjectKind, Path: schema.At("apiVersion"), Message: singleLine(err)}}
 	}
 	owner := in.Controllers[index].NewOwner()
 	if problems := decodeTyped(u.Object, owner); problems.Failed() {

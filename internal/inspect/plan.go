@@ -491,7 +491,7 @@ func (s *session) planFiles(ctx context.Context, files []string, stdin io.Reader
 		if !namespaced {
 			g.owner.SetNamespace("")
 		}
-		found, err := c.applier.Planner().Admit(ctx, g.owner)
+		found, err := s.admitOwner(ctx, c, g)
 		if err != nil {
 			return fmt.Errorf("%s: %w", g.file, err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -122,6 +123,16 @@ func requiredPermissions(op *spec.Operator, scope permission.Scope, listPermissi
 		all = append(all, listPermissions(r)...)
 		remarks = append(remarks, remarksOn(r)...)
 	}
+	for _, e := range op.Extensions {
+		var watches []*meta.RESTMapping
+		for _, gvk := range e.Watches {
+			watches = append(watches, mapper.mapping(gvk))
+		}
+		all = append(all, permission.ForExtension(e, watches, scope.Namespaces)...)
+	}
+	if len(op.Controllers) == 0 && scope.LeaseNamespace != "" {
+		all = append(all, permission.ForElection(scope.LeaseNamespace, scope.Lease)...)
+	}
 	slices.Sort(remarks)
 	return all, slices.Concat(mapper.guesses(), slices.Compact(remarks)), nil
 }
@@ -143,7 +154,7 @@ func remarksOn(r permission.Requirements) []string {
 	return all
 }
 
-// verbOrder is the order in which verbs are printed.
+// verbOrder is the order in which verbs are printed; others, such as bind, come first.
 var verbOrder = []string{"get", "list", "watch", "create", "update", "patch", "delete"}
 
 // role is a Role or, without a namespace, a ClusterRole.
@@ -180,8 +191,9 @@ func mergePermissions(permissions []permission.Permission) []permission.Permissi
 		all[index].Verbs += " " + n.Verbs
 	}
 	for i, n := range all {
-		wanted := strings.Fields(n.Verbs)
-		all[i].Verbs = strings.Join(slices.DeleteFunc(slices.Clone(verbOrder), func(v string) bool { return !slices.Contains(wanted, v) }), " ")
+		verbs := slices.Compact(slices.Sorted(strings.FieldsSeq(n.Verbs)))
+		slices.SortStableFunc(verbs, func(a, b string) int { return slices.Index(verbOrder, a) - slices.Index(verbOrder, b) })
+		all[i].Verbs = strings.Join(verbs, " ")
 	}
 	slices.SortStableFunc(all, func(a, b permission.Permission) int { return cmp.Compare(a.Namespace, b.Namespace) })
 	return all

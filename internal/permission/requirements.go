@@ -47,7 +47,7 @@ func RequirementsOf(op *spec.Operator, c *spec.Controller, scope Scope, mapping 
 	}
 	return Requirements{
 		Scope: scope, owner: mapping(c.GVK), Owns: mapAll(c.Owns), Reads: mapAll(c.Reads),
-		deletesPods: c.DeletesPods, writesFinalizer: c.Finalizes || len(op.FormerManagers) > 0, migratesManagers: len(op.FormerManagers) > 0,
+		deletesPods: c.DeletesPods, writesFinalizer: c.Finalizes || len(op.FormerManagers)+len(op.FormerFinalizers) > 0, migratesManagers: len(op.FormerManagers) > 0,
 	}
 }
 
@@ -83,7 +83,7 @@ func (r Requirements) Permissions() []Permission {
 		all = append(all, events.inNamespaces(r.Namespaces)...)
 	}
 	if r.LeaseNamespace != "" {
-		all = append(all, forElection(r.LeaseNamespace, r.Lease)...)
+		all = append(all, ForElection(r.LeaseNamespace, r.Lease)...)
 	}
 	return all
 }
@@ -163,8 +163,8 @@ func Lease(namespace, name string) []Permission {
 	return []Permission{lease, held}
 }
 
-// forElection adds the permission to write events in the old API, which client-go uses
+// ForElection adds the permission to write events in the old API, which client-go uses
 // for elections.
-func forElection(namespace, name string) []Permission {
+func ForElection(namespace, name string) []Permission {
 	return append(Lease(namespace, name), Permission{Group: corev1.GroupName, Resource: "events", Namespace: namespace, Verbs: "create", Optional: true})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/internal/build"
+	"github.com/armature-go/armature/internal/webhook"
 	"github.com/armature-go/armature/kind"
 )
 
@@ -29,6 +30,10 @@ type Operator struct {
 	CRDs           []fs.FS
 	FormerManagers []string
 	Controllers    []*Controller
+
+	FormerFinalizers []string
+	Extensions       []Extension
+	Webhooks         []webhook.Hook
 }
 
 // Controller describes the controller of one kind of custom resources.
@@ -85,6 +90,7 @@ func (o *Operator) Builder(c *Controller, mapper meta.RESTMapper) *build.Builder
 // declares.
 func (o *Operator) Applier(c client.Client, opts apply.Options) *apply.Applier {
 	opts.FormerManagers, opts.Kinds, opts.OwnerKinds = o.FormerManagers, o.KindTable(), o.OwnerKinds()
+	opts.FormerFinalizers = o.FormerFinalizers
 	return apply.New(c, o.Name, opts)
 }
 

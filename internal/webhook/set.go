@@ -85,11 +85,7 @@ func (r *route) newHandler(scheme *runtime.Scheme) (http.Handler, error) {
 	if r.action != converting {
 		return &admission.Webhook{Handler: r.hooks[0].newHandler(scheme)}, nil
 	}
-	var spokes []conversion.SpokeConverter[object.Object]
-	for _, h := range r.hooks {
-		spokes = append(spokes, h.spoke)
-	}
-	converter, err := conversion.NewHubSpokeConverter(r.hooks[0].object, spokes...)(scheme)
+	converter, err := newConverter(scheme, r.hooks)
 	if err != nil {
 		return nil, err
 	}
