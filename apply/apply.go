@@ -42,6 +42,10 @@ type Options struct {
 	// owner.
 	OwnerKinds []schema.GroupVersionKind
 
+	// NoFinalizer keeps the finalizer off the owners of tracked objects, for programs that do not
+	// stay to remove it. The objects then outlive their owner.
+	NoFinalizer bool
+
 	Live   client.Reader // Deprecated: use APIReader.
 	Former []string      // Deprecated: use FormerManagers.
 }
@@ -64,6 +68,7 @@ type Applier struct {
 	ownerLists           ownerLists
 	adoptableKinds       []string // kinds
 	ownerKinds           []schema.GroupVersionKind
+	noFinalizer          bool
 	checkedManagedFields atomic.Bool // whether the cache keeps them
 }
 
@@ -72,7 +77,7 @@ type Applier struct {
 func New(c client.Client, controller string, opts Options) *Applier {
 	a := &Applier{
 		client: c, apiReader: c, now: time.Now, controller: controller, formerManagers: slices.Concat(opts.FormerManagers, opts.Former), kinds: builtin, serverMinor: opts.Minor, //nolint:forbidigo // the system clock is the default
-		fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers,
+		fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers, noFinalizer: opts.NoFinalizer,
 	}
 	if reader := cmp.Or(opts.APIReader, opts.Live); reader != nil {
 		a.apiReader = reader

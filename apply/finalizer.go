@@ -99,7 +99,7 @@ func (a *Applier) ensureFinalizerIfTracked(ctx context.Context, req request) err
 	if req.owner.GetDeletionTimestamp() != nil {
 		return &condition.WaitError{Message: req.ownerKey.Short() + " is being deleted"}
 	}
-	if req.options.Ownership != object.Tracked {
+	if req.options.Ownership != object.Tracked || a.noFinalizer {
 		return nil
 	}
 	return a.ensureFinalizer(ctx, req.owner, req.ownerKey)

@@ -80,7 +80,7 @@ func (a *Applier) plan(ctx context.Context, owner object.Object, component strin
 	if req.waitsForClaim != "" {
 		p.Notes = append(p.Notes, Note{Reason: "ClaimsTerminating", Message: req.waitsForClaim, Progress: true})
 	}
-	if req.options.Ownership == object.Tracked && !a.isFinalizerCurrent(owner) {
+	if req.options.Ownership == object.Tracked && !a.noFinalizer && !a.isFinalizerCurrent(owner) {
 		p.Finalizer = a.Finalizer()
 	}
 	existing, err := a.getUntyped(ctx, req.key)
