@@ -79,7 +79,7 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 
 # --- tests
 
-FUZZED := compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
+FUZZED := compose/parameter/FuzzSubstitute compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
 FUZZED += cluster/connection/FuzzJDBCURL
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They

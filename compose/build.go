@@ -31,6 +31,10 @@ type Options struct {
 	ShowDefinitions    bool                                // reports the definitions that it checks objects with, as notes
 	Name               func(component, kind string) string // names objects without a name; nil means after their component
 	Workers            int                                 // applications to build at once; 0 means one for each processor
+
+	// Load reads the URLs and charts that components name. A build may call it from several
+	// goroutines, and twice with one request. Nil refuses such components.
+	Load func(context.Context, Request) (Content, error)
 }
 
 func (o Options) objectName(component, kind string) string {
@@ -44,6 +48,8 @@ func (o Options) objectName(component, kind string) string {
 type Result struct {
 	Application *Application // as authored
 	Components  []Compiled   // after lowering, in the order of their tiers
+	Namespace   string       // of the objects that name no other
+	Entries     []Entry      // after lowering, with checked properties
 }
 
 // Compiled is what a build has made from one component.
@@ -52,6 +58,8 @@ type Compiled struct {
 	Tier      Tier
 	Objects   []*Object  // those of its traits after its own
 	Endpoints []Endpoint // where its pods are reached
+	Traits    []Trait    // with checked properties, including those from the profile
+	After     []string   // the components that it depends on by policy entries
 }
 
 // Objects are the objects of all components, in their order.
@@ -182,6 +190,7 @@ func (b *build) run(ctx context.Context) {
 	b.problems = append(b.problems, problems...)
 	b.incomplete = problems.Failed()
 	b.namespace = cmp.Or(b.options.Namespace, b.app.Namespace, "default")
+	b.result.Namespace = b.namespace
 	for _, c := range lowered.Components {
 		handler := b.registry.components[c.Type]
 		if handler == nil {
@@ -236,7 +245,9 @@ func (b *build) buildComponent(ctx context.Context, handler Handler, c Component
 	properties, _ := value.(map[string]any)
 	objects, problems := handler.Draft(Input{
 		Component: c, Properties: properties, Faults: faults, Namespace: b.namespace, Scope: b.scope, Defaults: b.defaultsFor,
-		Name: func(kind string) string { return b.options.objectName(c.Name, kind) },
+		Name:   func(kind string) string { return b.options.objectName(c.Name, kind) },
+		GitOps: b.options.Profile.Delivery(), CheckURL: b.checkURL,
+		Load: func(r Request) (Content, error) { return b.load(ctx, r) },
 	})
 	b.incomplete = b.incomplete || len(objects) == 0
 	b.explainUnknownFields(ctx, faults, objects)
@@ -245,7 +256,7 @@ func (b *build) buildComponent(ctx context.Context, handler Handler, c Component
 		o.Origin = c.Origin
 		b.setDefaults(o)
 	}
-	added, broken := b.applyTraits(ctx, c, objects)
+	added, broken := b.applyTraits(ctx, &compiled, objects)
 	for _, o := range added {
 		b.setDefaults(o)
 	}
@@ -303,7 +314,8 @@ func (b *build) setDefaults(o *Object) {
 }
 
 // applyTraits applies the traits of a component in order, and returns the objects that they add.
-func (b *build) applyTraits(ctx context.Context, c Component, objects []*Object) (added []*Object, problems schema.Problems) {
+func (b *build) applyTraits(ctx context.Context, compiled *Compiled, objects []*Object) (added []*Object, problems schema.Problems) {
+	c := compiled.Component
 	for _, t := range c.Traits {
 		handler := b.registry.traits[t.Type]
 		if defined := b.registry.capabilities[t.Type]; handler == nil && defined != nil {
@@ -327,6 +339,7 @@ func (b *build) applyTraits(ctx context.Context, c Component, objects []*Object)
 			continue
 		}
 		checked, _ := value.(map[string]any)
+		compiled.Traits = append(compiled.Traits, Trait{Type: t.Type, Properties: checked, Origin: t.Origin})
 		more, broken := handler.Apply(TraitInput{
 			Trait: t, Properties: checked, Component: c, Objects: objects, Added: added, Namespace: b.namespace,
 			Defaults: b.defaultsFor, Pods: func() []Pods { return b.findPods(ctx, c.Name, objects) },

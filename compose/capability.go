@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/schema"
 )
 
@@ -117,7 +118,16 @@ func (r *Registry) readCapability(doc *schema.Document) (*Capability, schema.Pro
 
 // checkRendering checks the rendering of a profile against the definition, and adds its defaults.
 func (c *Capability) checkRendering(rendering map[string]any, at schema.Path) (map[string]any, schema.Problems) {
-	value, problems := c.Rendering.Decode(c.withDefaults(rendering), at)
+	defaults := map[string]any{}
+	for name, property := range c.Rendering.Properties {
+		defaults[name] = property.Default
+	}
+	whole := merge.Rules{Each: &merge.Rules{Strategy: merge.Atomic}}
+	folded, problems := fold(whole, at, defaults, rendering)
+	if problems.Failed() {
+		return nil, problems
+	}
+	value, problems := c.Rendering.Decode(folded, at)
 	for i := range problems {
 		if problems[i].Hint == "" {
 			problems[i].Hint = "the definition is in " + c.File()
@@ -125,15 +135,4 @@ func (c *Capability) checkRendering(rendering map[string]any, at schema.Path) (m
 	}
 	rendered, _ := value.(map[string]any)
 	return rendered, problems
-}
-
-// withDefaults returns the rendering with the defaults of missing fields.
-func (c *Capability) withDefaults(rendering map[string]any) map[string]any {
-	all := maps.Clone(rendering)
-	for name, property := range c.Rendering.Properties {
-		if property.Default != nil && all[name] == nil {
-			all[name] = property.Default
-		}
-	}
-	return all
 }

@@ -14,11 +14,8 @@ func (r *Registry) DeletionOrder(results []Result, o Options) []*Object {
 	for i, obj := range d.all {
 		d.targets[obj] = d.references[i]
 		d.objects[obj.identity()] = obj
-		if obj.GVK().GroupKind() == definitionKind {
-			spec := objectField(obj.Tree, "spec")
-			group, _ := spec["group"].(string)
-			kind, _ := objectField(spec, "names")["kind"].(string)
-			d.definitions[runtimeschema.GroupKind{Group: group, Kind: kind}] = obj
+		if kind, ok := obj.DefinedKind(); ok {
+			d.definitions[kind] = obj
 		}
 	}
 	for _, obj := range d.all {

@@ -19,6 +19,10 @@ type About struct {
 	// FailOnUse turns errors in a profile's rendering for this type into warnings until an application
 	// uses it, so that a new type does not break profiles that were written without it.
 	FailOnUse bool
+
+	// NullErases lets a null in a trait erase what the profile renders. New types should set it.
+	// Without it the null counts as absent and gets a warning, as stored documents may expect.
+	NullErases bool
 }
 
 func (a About) validationSchema() *schema.Property {
@@ -46,6 +50,10 @@ type Input struct {
 	Name       func(kind string) string                 // the name for an object of a kind that says no other
 
 	Defaults func(kind runtimeschema.GroupKind) policy.Defaults // of the policy, for objects of a kind
+
+	GitOps   GitOps                         // of the profile, with its defaults
+	Load     func(Request) (Content, error) // reads a URL or renders a chart; see [Options.Load]
+	CheckURL func(address string) error     // refuses a source that the policy does not list
 }
 
 // TraitHandler applies one type of traits.

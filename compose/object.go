@@ -19,6 +19,7 @@ type Object struct {
 	Completed []schema.Path  // values that its kind adds; defaults of the policy may replace them
 	Emptied   []schema.Path  // authored values that the output leaves out
 	External  bool           // other objects that it refers to need not be in the build
+	Shared    bool           // other components of the application may make the same object; the first one keeps it
 	Scope     Scope          // of its kind, if nobody knows that better; empty if the handler does not, either
 	Inline    *Inline        // the text that it was read from, if it was
 	Origin    Origin         // set by the build
@@ -111,6 +112,17 @@ func (o *Object) Namespace() string {
 	namespace, _ := objectField(o.Tree, "metadata")["namespace"].(string)
 	return namespace
 }
+
+// DefinedKind returns the kind that a CustomResourceDefinition defines, and false for other objects.
+func (o *Object) DefinedKind() (runtimeschema.GroupKind, bool) {
+	spec := objectField(o.Tree, "spec")
+	group, _ := spec["group"].(string)
+	kind, _ := objectField(spec, "names")["kind"].(string)
+	return runtimeschema.GroupKind{Group: group, Kind: kind}, o.GVK().GroupKind() == definitionKind
+}
+
+// IsNamespace reports whether the object is a Namespace.
+func (o *Object) IsNamespace() bool { return o.GVK().GroupKind() == namespaceKind }
 
 // Default is a value that the author has not written.
 type Default struct {
@@ -219,7 +231,7 @@ func (o *Object) locateProblems(problems schema.Problems) schema.Problems {
 // Inline is a text in a property of a component, that an object was read from.
 type Inline struct {
 	At       schema.Path      // the property
-	Document *schema.Document // of the text that has the object; its lines are those of the text
+	Document *schema.Document // of the text that has the object; its lines are those of the text, and it names a file if the property only refers to the text
 	Base     schema.Path      // of the object in it, such as items[2] of a list
 }
 
@@ -229,6 +241,9 @@ func (in *Inline) locateProblem(o *Object, p *schema.Problem) {
 	p.Line, p.Column, p.Hint = placed.Line, placed.Column, placed.Hint
 	if len(p.Path) > 0 {
 		p.Message = fmt.Sprintf("%s, %s: %s", strings.TrimSuffix(o.GVK().Kind+" "+o.Name(), " "), p.Path, p.Message)
+	}
+	if placed.File != "" {
+		p.Line, p.Column, p.Message = 0, 0, fmt.Sprintf("%s:%d: %s", placed.File, placed.Line, p.Message)
 	}
 }
 

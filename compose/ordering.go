@@ -27,6 +27,7 @@ func (b *build) orderComponents(app *Application) {
 			continue
 		}
 		e.Properties, _ = value.(map[string]any)
+		b.result.Entries = append(b.result.Entries, e)
 		given, problems := handler.Apply(e, app)
 		b.problems = append(b.problems, e.Origin.locatePropertyProblems(problems)...)
 		b.assignTiers(e, given.Tiers)
@@ -34,6 +35,23 @@ func (b *build) orderComponents(app *Application) {
 	}
 	slices.SortStableFunc(b.result.Components, func(x, y Compiled) int { return cmp.Compare(tiers[x.Tier], tiers[y.Tier]) })
 	b.sortComponents(all)
+	b.removeSharedCopies()
+}
+
+// removeSharedCopies leaves each shared object to the first component that has it.
+func (b *build) removeSharedCopies() {
+	seen := map[identity]bool{}
+	for i := range b.result.Components {
+		c := &b.result.Components[i]
+		c.Objects = slices.DeleteFunc(c.Objects, func(o *Object) bool {
+			if !o.Shared {
+				return false
+			}
+			isCopy := seen[o.identity()]
+			seen[o.identity()] = true
+			return isCopy
+		})
+	}
 }
 
 // indexComponents lists each component under its name, and under that of its authored component.
@@ -124,6 +142,7 @@ func (b *build) dependencies(e Entry, after map[string][]string) []dependency {
 		for _, upon := range after[name] {
 			for _, on := range b.componentsNamed(e, upon) {
 				for _, c := range parts {
+					c.After = append(c.After, on.Component.Name)
 					all = append(all, dependency{e, c.Component.Name, on.Component.Name})
 				}
 			}

@@ -104,6 +104,12 @@ func (o Origin) locatePropertyProblems(problems schema.Problems) schema.Problems
 	return o.locateProblems(problems)
 }
 
+// Locate adds the place to a problem whose path is in the properties of the element. An empty path
+// means the element itself.
+func (o Origin) Locate(p schema.Problem) schema.Problem {
+	return o.locatePropertyProblems(schema.Problems{p})[0]
+}
+
 // newProblem returns a problem with the element as a whole.
 func (o Origin) newProblem(code schema.Code, message, hint string) schema.Problems {
 	return o.locateProblems(schema.Problems{{Code: code, Path: o.path, Message: message, Hint: hint}})

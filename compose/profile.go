@@ -15,7 +15,9 @@ import (
 type Profile struct {
 	Name         string
 	Capabilities map[string]map[string]any // renderings for traits, by type or type.scope
+	GitOps       GitOps                    // as written; see [Profile.Delivery]
 
+	files   layers
 	unknown schema.Problems            // of each capability that nobody carries out or defines
 	broken  map[string]schema.Problems // the errors that [About.FailOnUse] defers, by capability
 }
@@ -26,7 +28,8 @@ func profileSchema() schema.Property {
 		"kind":       required(stringSchema("the kind of the document")),
 		"metadata":   required(objectSchema("who the profile is", map[string]schema.Property{"name": required(stringSchema("the name of the profile"))})),
 		"spec": objectSchema("what the profile says", map[string]schema.Property{
-			"gitopsEngine": {Type: schema.String, Description: "what delivers the objects", Enum: []any{"", "fluxcd"}, Default: "fluxcd"},
+			"gitopsEngine": {Type: schema.String, Description: "what delivers the objects", Enum: []any{"", Flux, ArgoCD}, Default: Flux},
+			"gitops":       gitOpsSchema(),
 			"capabilities": openObjectSchema("what is rendered into traits, by their type, or by type.scope"),
 		}),
 	})
@@ -34,14 +37,16 @@ func profileSchema() schema.Property {
 
 // readProfile reads a profile, and checks its renderings against the traits that use them. It
 // ignores types that the program does not know, so that one profile can serve several programs.
-func (r *Registry) readProfile(doc *schema.Document) (*Profile, schema.Problems) {
-	value, problems := profileSchema().Decode(doc.Value, nil)
+func (r *Registry) readProfile(tree any, files layers) (*Profile, schema.Problems) {
+	value, problems := profileSchema().Decode(tree, nil)
 	root, _ := value.(map[string]any)
-	p := &Profile{Capabilities: map[string]map[string]any{}, broken: map[string]schema.Problems{}}
+	p := &Profile{Capabilities: map[string]map[string]any{}, broken: map[string]schema.Problems{}, files: files}
 	p.Name, _ = objectField(root, "metadata")["name"].(string)
 	if p.Name != "" && len(validation.IsDNS1123Subdomain(p.Name)) > 0 {
 		problems = append(problems, schema.Problem{Code: schema.ObjectMetadata, Path: schema.At("metadata", "name"), Message: "this is no name that an object can have"})
 	}
+	p.GitOps = readGitOps(objectField(root, "spec"))
+	problems = append(problems, p.GitOps.check()...)
 	shape := objectSchema("a capability", map[string]schema.Property{"rendering": openObjectSchema("what is rendered into the trait")})
 	capabilities := objectField(objectField(root, "spec"), "capabilities")
 	for _, key := range sortedKeys(capabilities) {
@@ -59,7 +64,7 @@ func (r *Registry) readProfile(doc *schema.Document) (*Profile, schema.Problems)
 		}
 		checked, faults := r.checkRendering(key, rendering, at.Field("rendering"))
 		if faults.Failed() && handler != nil && handler.About().FailOnUse {
-			p.broken[key] = doc.LocateProblems(slices.Clone(faults))
+			p.broken[key] = files.locateProblems(slices.Clone(faults))
 			for i := range faults {
 				faults[i].Severity = schema.SeverityWarning
 			}
@@ -67,8 +72,8 @@ func (r *Registry) readProfile(doc *schema.Document) (*Profile, schema.Problems)
 		problems = append(problems, faults...)
 		p.Capabilities[key] = checked
 	}
-	p.unknown = doc.LocateProblems(p.unknown)
-	return p, doc.LocateProblems(problems)
+	p.unknown = files.locateProblems(p.unknown)
+	return p, files.locateProblems(problems)
 }
 
 func (r *Registry) undefinedCapability(key string, at schema.Path) schema.Problem {
@@ -152,8 +157,8 @@ func (p *Profile) mergeProperties(t Trait, about About) (map[string]any, schema.
 	if !ok && about.Needs != "" {
 		return nil, t.Origin.newProblem(schema.CapabilityMissing, fmt.Sprintf("the trait needs the capability %s, which no profile has", about.Needs), "give a profile that has it with --profile")
 	}
-	ignored := schema.IgnoredNulls(t.Properties, rendered, nil, "write another value, or remove the field from the profile")
-	return names.Overlay(t.Properties, rendered), t.Origin.locatePropertyProblems(ignored)
+	properties, problems := foldTrait(about, rendered, t.Properties)
+	return properties, t.Origin.locatePropertyProblems(problems)
 }
 
 // capabilityOf returns the key of the capability for a trait, which the profile may lack.

@@ -52,7 +52,7 @@ func (r *Registry) ReadDocument(into *Documents, doc *schema.Document, broken sc
 		usable(found)
 		into.Applications = append(into.Applications, app) // a build finds what else is wrong with it
 	case kindProfile:
-		p, found := r.readProfile(doc)
+		p, found := r.readProfile(doc.Value, layers{doc})
 		usable(found)
 		into.Profiles = append(into.Profiles, p) // without its broken parts, so that no document gets the blame
 	case policy.Kind:

@@ -82,6 +82,18 @@ const (
 	OutputEmpty         Code = "output.empty"
 )
 
+// Packages, sources outside of the documents, and delivery.
+const (
+	ParameterUnknown  Code = "parameter.unknown"
+	ParameterMissing  Code = "parameter.missing"
+	SourceUnavailable Code = "source.unavailable"
+	SourceUnpinned    Code = "source.unpinned"
+	ChartInvalid      Code = "chart.invalid"
+	DeliveryIgnored   Code = "delivery.ignored"
+	DeliveryMoved     Code = "delivery.moved"
+	ClusterRefuses    Code = "cluster.refuses"
+)
+
 // What the policy of an environment refuses.
 const (
 	PolicyInvalid         Code = "policy.invalid"
@@ -160,6 +172,14 @@ var codes = []CodeRow{
 	{OperatorRefuses, "The definition of the kind allows it, but its operator refuses the object, fails on it or misreads it."},
 	{DefaultApplied, "Nobody wrote the value, and the policy, a trait or the kind has set it (told if it is asked for)."},
 	{OutputEmpty, "The documents hold no object, so nothing was built or checked."},
+	{ParameterUnknown, "A value or a placeholder names a parameter that the package does not declare."},
+	{ParameterMissing, "A parameter is required or used, and has no value."},
+	{SourceUnavailable, "A URL or a chart cannot be read, or its content has another digest than the document expects."},
+	{SourceUnpinned, "A download has no digest, so the next build may give other objects."},
+	{ChartInvalid, "Helm cannot load or render a chart."},
+	{DeliveryIgnored, "A setting or a Helm hook has no effect with this output."},
+	{DeliveryMoved, "An object moves to another Kustomization or Application, and the former one may prune it."},
+	{ClusterRefuses, "The cluster does not accept an object, or the object belongs to somebody else."},
 	{PolicyInvalid, "The policy itself cannot be followed, such as a quantity in it that is none."},
 	{PolicyReplicas, "There are more instances than the policy allows."},
 	{PolicyCPU, "A request or limit of CPU is above the policy's maximum."},

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -199,7 +200,7 @@ func (c *checker) checkEnum(p *Property, v any) {
 func enumTexts(p *Property) []string {
 	var all []string
 	for _, value := range p.Enum {
-		all = append(all, fmt.Sprint(value))
+		all = append(all, cmp.Or(fmt.Sprint(value), `""`))
 	}
 	return all
 }

@@ -40,7 +40,7 @@ func (d *Document) LocateProblems(problems Problems) Problems {
 			p.Line, p.Column = d.positionInText(value, p.Line, p.Column)
 			continue
 		}
-		p.Hint = spellingHint(p, value)
+		p.Hint = d.explainValue(p, value)
 		block := value.Kind != yaml.ScalarNode && value.Kind != yaml.AliasNode && value.Style&yaml.FlowStyle == 0
 		if key != nil && (block || strings.HasPrefix(string(p.Code), "field.")) {
 			value = key

@@ -39,7 +39,7 @@ var syntaxMistakes = []struct {
 	{regexp.MustCompile(`()` + oddSpace), " ", oddSpaceMessage, oddSpaceHint},
 	{regexp.MustCompile(`(?m)([:-] +|[\[,] *)\*(\B|$)`), "x", "the value begins with *, which YAML reads as an alias", "put it in quotes"},
 	{regexp.MustCompile("([:-] +|[\\[,] *)[@%`]"), "x", "the value begins with a character that YAML reserves", "put it in quotes"},
-	{regexp.MustCompile(`()` + variable), "x", "YAML reads the braces of ${...} as an object here", "this " + variableHint},
+	{regexp.MustCompile(`()` + variable), "x", "YAML reads the braces of ${...} as an object here", "this " + variableHint + ", or put it in quotes if it is a parameter of a package"},
 }
 
 // findMistake returns the common mistake that makes the parser refuse a text at an offset, or nil.
@@ -91,6 +91,20 @@ var valueMistakes = []struct {
 
 // spellingCodes are the codes of problems that the spelling of a value can cause.
 var spellingCodes = []Code{ValueType, ValueEnum, ValuePattern, ValueFormat, ObjectKind, ObjectMetadata, TypeUnknown, ImageRef, PolicyInvalid}
+
+var variablePattern = regexp.MustCompile(variable)
+
+// explainValue returns the hint for a problem with a value, which may come from a parameter.
+func (d *Document) explainValue(p *Problem, n *yaml.Node) string {
+	if !d.Substituted || isBlockText(n) || !variablePattern.MatchString(n.Value) {
+		return spellingHint(p, n)
+	}
+	source := "the value comes from " + strings.Join(variablePattern.FindAllString(n.Value, 3), ", ")
+	if p.Code == ValueType { // quotes around a placeholder change nothing
+		return source + "; check the type of the parameter"
+	}
+	return strings.TrimSuffix(source+"; "+p.Hint, "; ")
+}
 
 // spellingHint returns the hint for a problem with a value, given how the author spelled it.
 func spellingHint(p *Problem, n *yaml.Node) string {

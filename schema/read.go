@@ -30,6 +30,8 @@ type Document struct {
 	Number int // of the document in the file, from 0; empty ones do not count
 	Value  any // as the API server would read it: map[string]any, []any, string, int64, float64, bool or nil
 
+	Substituted bool // Value has the values of parameters where the text has their placeholders
+
 	text       []byte     // nil if nothing can be read of it
 	nodes      *yaml.Node // of the text, once a place in it was asked for: they take far more memory than the value
 	once       sync.Once

@@ -2,43 +2,101 @@ package raw
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/armature-go/armature/compose"
+	"github.com/armature-go/armature/compose/internal/property"
 	"github.com/armature-go/armature/schema"
 )
 
 // manifests is a text with objects.
 type manifests struct{}
 
-func (manifests) About() compose.About {
-	field := func(description string) schema.Property {
-		return schema.Property{Type: schema.String, Description: description, Required: true}
+// textProperties say where the text of a component comes from.
+func textProperties() property.Fields {
+	return property.Fields{
+		"inline": property.String("the objects, as documents of YAML; or use url"),
+		"url":    property.String("where the build downloads the objects, by http or https"),
+		"digest": digestProperty,
 	}
+}
+
+// withObjectProperties adds the properties that [draftObjects] reads.
+func withObjectProperties(properties property.Fields) property.Fields {
+	field := func(description string) schema.Property { return property.Required(property.String(description)) }
 	scope := field("Cluster or Namespaced")
 	scope.Enum = []any{string(compose.Cluster), string(compose.Namespaced)}
-	override := schema.Property{Type: schema.Object, Description: "a kind that nobody knows", Properties: map[string]schema.Property{
+	override := schema.Property{Type: schema.Object, Description: "a kind that nobody knows", Properties: property.Fields{
 		"apiVersion": field("its group and version"), "kind": field("its name"), "scope": scope,
 	}}
+	properties["scopeOverrides"] = schema.Property{Type: schema.Array, Description: "which kinds have a namespace, if nobody knows them", Items: &override}
+	properties["external"] = schema.Property{Type: schema.Boolean, Description: "true if what the objects refer to is somewhere else"}
+	return properties
+}
+
+func (manifests) About() compose.About {
 	return compose.About{
 		Type: "manifests", Summary: "objects of any kinds, as they are written",
-		Schema: schema.Property{Type: schema.Object, Description: "objects", Properties: map[string]schema.Property{
-			"inline":         {Type: schema.String, Description: "the objects, as documents of YAML", Required: true},
-			"scopeOverrides": {Type: schema.Array, Description: "which kinds have a namespace, if nobody knows them", Items: &override},
-			"external":       {Type: schema.Boolean, Description: "true if what the objects refer to is somewhere else"},
-		}},
+		Schema: property.Object("objects", withObjectProperties(textProperties())),
 	}
 }
 
 func (manifests) Draft(in compose.Input) ([]*compose.Object, schema.Problems) {
-	text, _ := in.Properties["inline"].(string)
-	if in.Faults.Failed() {
+	text, isInline := in.Properties["inline"].(string)
+	address, isRemote := in.Properties["url"].(string)
+	switch {
+	case in.Faults.Failed():
 		return nil, nil // has been reported
+	case isRemote && isInline:
+		return nil, refuse(schema.ValueUnion, "the component has both inline and url", "keep one of them", "url")
+	case isRemote:
+		if problems := checkURL(in, address, schema.At("url"), "https", "http"); problems != nil {
+			return nil, problems
+		}
+		return loadObjects(in, compose.Request{URL: address}, schema.At("url"))
+	case !isInline:
+		return nil, refuse(schema.FieldRequired, "the component has no objects", "write them into inline, or name a url", "inline")
+	case in.Properties["digest"] != nil:
+		return nil, refuseFields(in, "without url", "digest")
 	}
-	at := schema.At("inline")
-	found, problems := parseManifests(text, at)
+	return draftObjects(in, map[string]string{"": text}, schema.At("inline"))
+}
+
+// definitions is a text with nothing but CustomResourceDefinitions.
+type definitions struct{}
+
+func (definitions) About() compose.About {
+	return compose.About{
+		Type: "crd", Summary: "CustomResourceDefinitions, which come before other objects", Tier: compose.TierInfra,
+		Schema: property.Object("definitions", textProperties()),
+	}
+}
+
+func (definitions) Draft(in compose.Input) ([]*compose.Object, schema.Problems) {
+	objects, problems := manifests{}.Draft(in)
+	for _, o := range objects {
+		if _, ok := o.DefinedKind(); !ok {
+			problems = append(problems, locateAtObject(o, "kind", schema.Problem{
+				Code: schema.ObjectKind, Message: fmt.Sprintf("%s %s is no CustomResourceDefinition", o.GVK().Kind, o.Name()), Hint: "use a component of type manifests",
+			}))
+		}
+	}
+	return objects, problems
+}
+
+// draftObjects returns the objects in texts, which are keyed by their files. The path leads to the
+// property that holds or names them.
+func draftObjects(in compose.Input, texts map[string]string, at schema.Path) ([]*compose.Object, schema.Problems) {
+	var found []foundObject
+	var problems schema.Problems
+	for _, file := range slices.Sorted(maps.Keys(texts)) {
+		more, faults := parseManifests(file, texts[file], at)
+		found, problems = append(found, more...), append(problems, faults...)
+	}
 	if len(found) == 0 && len(problems) == 0 {
 		problems = append(problems, schema.Problem{Code: schema.ValueInvalid, Path: at, Message: "there is no object in the text"})
 	}
@@ -51,8 +109,7 @@ func (manifests) Draft(in compose.Input) ([]*compose.Object, schema.Problems) {
 		o.External, _ = in.Properties["external"].(bool)
 		o.Scope = scopes[o.GVK().GroupKind()]
 		if o.Name() == "" {
-			nameless := f.inline.Document.LocateProblems(schema.Problems{{Code: schema.ObjectMetadata, Path: f.inline.Base.Field("metadata"), Message: fmt.Sprintf("a %s in the text has no name", o.GVK().Kind)}})
-			problems = append(problems, locateInText(nameless[0], at))
+			problems = append(problems, locateAtObject(o, "metadata", schema.Problem{Code: schema.ObjectMetadata, Message: fmt.Sprintf("a %s in the text has no name", o.GVK().Kind)}))
 		}
 		objects = append(objects, o)
 	}
@@ -60,13 +117,13 @@ func (manifests) Draft(in compose.Input) ([]*compose.Object, schema.Problems) {
 }
 
 // parseManifests reads the objects of a text, and splits lists into their objects.
-func parseManifests(text string, at schema.Path) (all []foundObject, problems schema.Problems) {
+func parseManifests(file, text string, at schema.Path) (all []foundObject, problems schema.Problems) {
 	report := func(found schema.Problems) {
 		for _, p := range found {
 			problems = append(problems, locateInText(p, at))
 		}
 	}
-	for doc, broken := range schema.Documents("", strings.NewReader(text)) {
+	for doc, broken := range schema.Documents(file, strings.NewReader(text)) {
 		report(broken)
 		if doc == nil || doc.Value == nil {
 			continue
@@ -110,11 +167,20 @@ type foundObject struct {
 	inline compose.Inline
 }
 
+// locateAtObject places a problem at a field of an object in a text.
+func locateAtObject(o *compose.Object, field string, p schema.Problem) schema.Problem {
+	p.Path = o.Inline.Base.Field(field)
+	return locateInText(o.Inline.Document.LocateProblems(schema.Problems{p})[0], o.Inline.At)
+}
+
 // locateInText turns a problem with the text into one with the property that contains it, with its
 // line there.
 func locateInText(p schema.Problem, at schema.Path) schema.Problem {
 	if len(p.Path) > 0 {
 		p.Message = fmt.Sprintf("%s: %s", p.Path, p.Message)
+	}
+	if p.File != "" { // the text is not in the document
+		p.Line, p.Column, p.Message = 0, 0, fmt.Sprintf("%s:%d: %s", p.File, p.Line, p.Message)
 	}
 	return schema.Problem{Code: p.Code, Severity: p.Severity, Path: at, Line: p.Line, Column: p.Column, Message: p.Message, Hint: p.Hint}
 }

@@ -9,9 +9,14 @@ import (
 	"github.com/armature-go/armature/schema"
 )
 
-// Extension has the component types of this package.
+// Extension has the component types passthrough and manifests.
 func Extension() compose.Extension {
 	return compose.Extension{Components: []compose.Handler{passthrough{}, manifests{}}}
+}
+
+// SourceExtension has the component types crd, helmchart and oci.
+func SourceExtension() compose.Extension {
+	return compose.Extension{Components: []compose.Handler{definitions{}, helmChart{}, artifact{}}}
 }
 
 // passthrough is one object as its author wrote it.

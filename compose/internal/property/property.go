@@ -68,7 +68,7 @@ func Default(value any, p schema.Property) schema.Property {
 // About describes a type. The build checks all fields; the documentation shows the described ones.
 func About(name, summary string, fields Fields) compose.About {
 	deep := Object("the properties of "+name, fields)
-	return compose.About{Type: name, Summary: summary, Schema: describedPart(deep), Deep: &deep, FailOnUse: true}
+	return compose.About{Type: name, Summary: summary, Schema: describedPart(deep), Deep: &deep, FailOnUse: true, NullErases: true}
 }
 
 func describedPart(p schema.Property) schema.Property {
