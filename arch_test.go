@@ -76,6 +76,9 @@ var special = map[string][]string{
 	"operator/cli":                   {"github.com/spf13/cobra"},
 	"operator":                       {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
 
+	"cmd/armature/command": {"github.com/go-logr/logr", "sigs.k8s.io/controller-runtime/pkg/log"},
+	"cmd/armature/source":  {"github.com/Masterminds/semver/v3", "helm.sh/helm/v4/pkg/chart", "helm.sh/helm/v4/pkg/engine", "oras.land/oras-go/v2/registry", "sigs.k8s.io/yaml"},
+
 	"cluster/configfile":        {"github.com/evanphx/json-patch/v5", "github.com/pelletier/go-toml/v2", "go.yaml.in/yaml/v3"},
 	"compose/internal/manifest": {"github.com/robfig/cron/v3"},
 	"operators/terdut":          {"github.com/prometheus/client_golang"},

@@ -151,6 +151,13 @@ func (c objectChange) writeText(b *strings.Builder, ownerNamespace string) {
 	}
 }
 
+// FormatField formats the change of one field as plans show it. Nil stands for no value.
+func FormatField(indent, path string, before, after any) string {
+	var b strings.Builder
+	fieldChange{Path: path, Old: before, New: after}.writeText(&b, indent)
+	return b.String()
+}
+
 func (f fieldChange) writeText(b *strings.Builder, indent string) {
 	b.WriteString(indent + f.Path + "\n")
 	removed, added := differingLines(valueLines(f.Old), valueLines(f.New))

@@ -11,8 +11,10 @@ import (
 	"runtime"
 	"sync"
 
+	"github.com/armature-go/armature/cmd/armature/source"
 	"github.com/armature-go/armature/compose"
 	"github.com/armature-go/armature/compose/delivery"
+	"github.com/armature-go/armature/compose/gitops"
 	"github.com/armature-go/armature/compose/netpol"
 	"github.com/armature-go/armature/compose/raw"
 	"github.com/armature-go/armature/compose/trait"
@@ -30,8 +32,9 @@ type Options struct {
 	Files         []string  // with applications; a directory is its app.yaml, - is In
 	In            io.Reader // only read if Files asks for it
 	PlatformFiles PlatformFiles
+	Parameters    Parameters
 	Definitions   []crd.Source
-	Build         compose.Options // Profile, Policy and Definitions of it are set here
+	Build         compose.Options // Profile, Policy, Definitions and Load of it are set here
 }
 
 // Result is the result of a build.
@@ -39,6 +42,7 @@ type Result struct {
 	Results  []compose.Result // of no use if Problems has an error
 	Problems schema.Problems  // sorted
 	Files    int              // that could be opened
+	Profile  *compose.Profile // nil if there is none
 
 	registry *compose.Registry
 	options  compose.Options
@@ -53,7 +57,7 @@ func (r Result) DeletionOrder() []*compose.Object {
 func Extensions() []compose.Extension {
 	return []compose.Extension{
 		raw.Extension(), delivery.Extension(), cnpg.Extension(), cnpg.BackupExtension(), postgresql.Extension(), certmanager.Extension(),
-		workload.Extension(), trait.Extension(), netpol.Extension(netpol.Options{}),
+		workload.Extension(), trait.Extension(), netpol.Extension(netpol.Options{}), raw.SourceExtension(), gitops.Extension(),
 	}
 }
 
@@ -78,20 +82,24 @@ func Run(ctx context.Context, o Options) Result {
 	r := run{Options: o, registry: platform.Registry}
 	r.report(problems...)
 	r.Build.Profile, r.Build.Policy = platform.Profile, platform.Policy
+	r.Build.Load = source.NewLoader().Load
+	r.packages = NewPackages(o.Parameters)
 	r.readAll()
+	r.report(r.packages.Problems(r.problems)...)
 	definitions, problems := crd.Load(o.Definitions...)
 	r.report(problems...)
 	r.Build.Definitions = definitions
 	results, problems := r.registry.Build(ctx, r.documents.Applications, r.Build)
 	r.report(problems...)
 	r.warnIfEmpty(results)
-	return Result{Results: results, Problems: r.problems.Sorted(), Files: r.files, registry: r.registry, options: r.Build}
+	return Result{Results: results, Problems: r.problems.Sorted(), Files: r.files, Profile: platform.Profile, registry: r.registry, options: r.Build}
 }
 
 // run is one build.
 type run struct {
 	Options
 	registry  *compose.Registry
+	packages  *Packages
 	documents compose.Documents
 	problems  schema.Problems
 	files     int
@@ -108,7 +116,7 @@ func (r *run) readAll() {
 	for range min(runtime.GOMAXPROCS(0), len(r.Files)) {
 		wait.Go(func() {
 			for i := range next {
-				parts[i] = run{Options: r.Options, registry: r.registry}
+				parts[i] = run{Options: r.Options, registry: r.registry, packages: r.packages}
 				parts[i].read(&parts[i].documents, r.Files[i])
 			}
 		})
@@ -132,7 +140,7 @@ func (r *run) readAll() {
 func (r *run) read(into *compose.Documents, name string) {
 	if name == "-" {
 		r.files++
-		r.readDocuments(into, "stdin", r.In)
+		r.readDocuments(into, stdinName, r.In)
 		return
 	}
 	r.open(documentFile(name), func(f io.Reader, name string) {
@@ -145,7 +153,7 @@ func (r *run) readDocuments(into *compose.Documents, name string, in io.Reader) 
 	r.name = name
 	for doc, problems := range schema.Documents(name, in) {
 		r.report(problems...)
-		if doc != nil {
+		if doc != nil && r.packages.Substitute(doc) {
 			r.report(ReadDocument(r.registry, into, doc, problems)...)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 // PlatformFiles are the files of the platform that say how to build documents.
 type PlatformFiles struct {
 	Profile, Policy string   // empty is none
+	Overlays        []string // profiles to lay over Profile, in order
 	Capabilities    []string // with definitions of capabilities, besides those next to the documents
 }
 
@@ -33,12 +34,16 @@ func (a PlatformFiles) Read(registry *compose.Registry, documents []string) (Pla
 	r := run{registry: registry}
 	r.addCapabilities(a.Capabilities, documents)
 	p := Platform{Registry: r.registry}
-	r.readOne("--profile", a.Profile, func(d compose.Documents) int {
-		if len(d.Profiles) == 1 {
-			p.Profile = d.Profiles[0]
-		}
-		return len(d.Profiles)
-	})
+	if len(a.Overlays) > 0 {
+		p.Profile = r.foldProfiles(append([]string{a.Profile}, a.Overlays...))
+	} else {
+		r.readOne("--profile", a.Profile, func(d compose.Documents) int {
+			if len(d.Profiles) == 1 {
+				p.Profile = d.Profiles[0]
+			}
+			return len(d.Profiles)
+		})
+	}
 	r.readOne("--policy", a.Policy, func(d compose.Documents) int {
 		if len(d.Policies) == 1 {
 			p.Policy = d.Policies[0]
@@ -46,6 +51,34 @@ func (a PlatformFiles) Read(registry *compose.Registry, documents []string) (Pla
 		return len(d.Policies)
 	})
 	return p, r.problems
+}
+
+// foldProfiles lays the profiles in files over each other.
+func (r *run) foldProfiles(files []string) *compose.Profile {
+	docs, ok := r.parseFiles(files...)
+	if !ok || len(docs) == 0 {
+		return nil
+	}
+	profile, problems := r.registry.FoldProfiles(docs[0], docs[1:]...)
+	r.report(problems...)
+	return profile
+}
+
+// parseFiles returns the documents of files, and whether it could read all. It skips empty names.
+func (r *run) parseFiles(files ...string) (docs []*schema.Document, ok bool) {
+	before := r.problems.Errors()
+	for _, name := range files {
+		if name == "" {
+			continue
+		}
+		r.open(name, func(f io.Reader, name string) {
+			for doc, problems := range schema.Documents(name, f) {
+				r.report(problems...)
+				docs = append(docs, doc)
+			}
+		})
+	}
+	return docs, r.problems.Errors() == before
 }
 
 // readOne reads the one document that a flag names.

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,16 +11,13 @@ import (
 
 	"github.com/armature-go/armature/cmd/armature/application"
 	"github.com/armature-go/armature/compose"
-	"github.com/armature-go/armature/compose/emit"
 	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/schema"
 )
 
 func buildCommand() *cobra.Command {
-	var o application.Options
-	var from definitions
-	var out, output string
-	var deletion bool
+	var b builder
+	var out destination
 	cmd := &cobra.Command{
 		Use:   "build <file>…",
 		Short: "Make the objects that Application documents mean",
@@ -31,58 +29,84 @@ column and path, and with an error nothing is written. A directory stands for
 its app.yaml, and - for standard input. Without --profile the platform says
 nothing about traits; without --policy there are no limits and no defaults, and
 nothing may break out of its pod. Definitions of capabilities are also read from
-the directory definitions next to a document.`,
+the directory definitions next to a document. A kurel.yaml next to it declares
+parameters, which --values and --set fill in.`,
 		Example: `  armature build shop.yaml
   armature build shop.yaml --policy prod.yaml --out manifests
+  armature build shop/ --set replicas=3 --layout gitops --out prod/apps
   armature build shop.yaml --deletion-order | kubectl delete -f -`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			_, known := reportFormats[output]
-			switch {
-			case len(args) == 0:
-				return cli.Usagef("%s needs the files to build, or - for standard input; see %[1]s --help", cmd.CommandPath())
-			case !known && output != "text":
-				return cli.Usagef("there is no output %q; it is text, json or sarif, and the directory for the objects is --out", output)
-			case deletion && out != "":
-				return cli.Usagef("--deletion-order is that of one stream; leave --out out")
-			}
-			return checkNamespace(o.Build)
+			return cmp.Or(b.checkArguments(cmd, args), out.checkFlags())
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			sources, err := from.sources(cmd.Context())
+			r, err := b.build(cmd, args)
 			if err != nil {
 				return err
 			}
-			o.Files, o.In, o.Definitions = args, cmd.InOrStdin(), sources
-			r := application.Run(cmd.Context(), o)
-			if err := cmd.Context().Err(); err != nil {
-				return err
-			}
-			if err := printProblems(cmd, output, r.Problems); err != nil {
-				return err
-			}
-			switch {
-			case out != "":
-				return emit.Directory(out, r.Results)
-			case deletion:
-				return emit.Objects(cmd.OutOrStdout(), r.DeletionOrder())
-			default:
-				return emit.Stream(cmd.OutOrStdout(), r.Results)
-			}
+			return out.write(cmd, b.format, r)
 		},
 	}
-	flags := cmd.Flags()
-	from.flags(cmd)
-	buildFlags(cmd, &o)
-	flags.StringVar(&out, "out", "", "the directory that the objects are written to, a file for each application; without it, standard output")
-	flags.BoolVar(&deletion, "deletion-order", false, "write what refers to others before those, for kubectl delete")
-	flags.StringVarP(&output, "output", "o", "text", "how problems are told, on standard error: text, json or sarif")
+	b.addFlags(cmd)
+	out.addFlags(cmd)
 	return cmd
+}
+
+// builder is the part that build, diff and apply share.
+type builder struct {
+	options application.Options
+	from    definitions
+	format  string // of problems
+}
+
+func (b *builder) addFlags(cmd *cobra.Command) {
+	b.from.flags(cmd)
+	buildFlags(cmd, &b.options)
+	cmd.Flags().StringVarP(&b.format, "output", "o", "text", "the format of problems, on standard error: text, json or sarif")
+}
+
+func (b *builder) checkArguments(cmd *cobra.Command, args []string) error {
+	switch _, known := reportFormats[b.format]; {
+	case len(args) == 0:
+		return cli.Usagef("%s needs the files to build, or - for standard input; see %[1]s --help", cmd.CommandPath())
+	case known || b.format == "text":
+		return checkNamespace(b.options.Build)
+	case cmd.Flags().Lookup("out") != nil:
+		return cli.Usagef("there is no output %q; it is text, json or sarif, and the directory for the objects is --out", b.format)
+	}
+	return cli.Usagef("there is no output %q; it is text, json or sarif", b.format)
+}
+
+// build builds the files. If that fails, it prints the problems and returns an error.
+func (b *builder) build(cmd *cobra.Command, files []string) (application.Result, error) {
+	sources, err := b.from.sources(cmd.Context())
+	if err != nil {
+		return application.Result{}, err
+	}
+	b.options.Files, b.options.In, b.options.Definitions = files, cmd.InOrStdin(), sources
+	r := application.Run(cmd.Context(), b.options)
+	if err := cmd.Context().Err(); err != nil || !r.Problems.Failed() {
+		return r, err
+	}
+	return r, printProblems(cmd, b.format, r.Problems)
+}
+
+// parameterFlags adds the flags for the values of packages.
+func parameterFlags(cmd *cobra.Command, p *application.Parameters) {
+	cmd.Flags().StringArrayVar(&p.Files, "values", nil, "a `file` with values for the parameters of a package; repeat it, and later files win")
+	cmd.Flags().Func("set", "one parameter as `name=value`, which wins over --values; repeat it for others", func(text string) error {
+		if name, _, ok := strings.Cut(text, "="); !ok || name == "" {
+			return errors.New("write name=value")
+		}
+		p.Assignments = append(p.Assignments, text)
+		return nil
+	})
 }
 
 // buildFlags adds the flags of all commands that build documents.
 func buildFlags(cmd *cobra.Command, o *application.Options) {
 	flags := cmd.Flags()
 	platformFlags(cmd, &o.PlatformFiles, &o.Build)
+	parameterFlags(cmd, &o.Parameters)
 	flags.BoolVar(&o.Build.Strict, "strict", false, "refuse references to objects that are not in the build, and what an operator is known to refuse, instead of a warning")
 	flags.BoolVar(&o.Build.RequireDefinitions, "require-crds", false, "refuse objects whose kind is not defined, instead of a warning")
 }
@@ -91,6 +115,7 @@ func buildFlags(cmd *cobra.Command, o *application.Options) {
 func platformFlags(cmd *cobra.Command, files *application.PlatformFiles, o *compose.Options) {
 	flags := cmd.Flags()
 	flags.StringVar(&files.Profile, "profile", "", "the file with the ClusterProfile; without it, the platform says nothing about traits")
+	flags.StringArrayVar(&files.Overlays, "profile-overlay", nil, "a `file` with a ClusterProfile to lay over --profile, in which null erases; repeat it, and later files win")
 	flags.StringVar(&files.Policy, "policy", "", "the file with the EnvironmentPolicy; without it, nothing is limited and nothing may break out of its pod")
 	flags.StringSliceVar(&files.Capabilities, "capability-def", nil, "files with CapabilityDefinitions, besides those in the directory definitions next to a document")
 	flags.StringVarP(&o.Namespace, "namespace", "n", "", "the namespace of all objects of Application documents that say no other; without it, that of their document")

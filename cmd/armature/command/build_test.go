@@ -128,7 +128,8 @@ func TestBuildReadsWhatItIsTold(t *testing.T) {
 		{"build-definition-missing", []string{"build", shop, "--capability-def", "nowhere.yaml"}, cli.Invalid},
 		{"build-definition-without-flag", []string{"build", shop, "testdata/capability/other.yaml"}, cli.Invalid},
 		{"schema-capability", []string{"schema", "CapabilityDefinition"}, cli.Done},
-		{"schema-profile", []string{"schema", "ClusterProfile"}, cli.Done},
+		{"diff-help", []string{"diff", "--help"}, cli.Done},
+		{"apply-help", []string{"apply", "--help"}, cli.Done},
 		{"schema-unknown", []string{"schema", "Aplication"}, cli.Usage}, //nolint:misspell // that is the point
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -22,5 +22,6 @@ func execute(ctx context.Context, name string, args []string, stdout, stderr io.
 	root.AddCommand(
 		buildCommand(), demoCommand(), downloadCommand(), explainCommand(), guardCommand(), planCommand(), schemaCommand(), treeCommand(), typesCommand(), validateCommand(), versionCommand(),
 	)
+	root.AddCommand(applyCommand(), diffCommand())
 	return cli.Execute(ctx, root, args, stdout, stderr)
 }

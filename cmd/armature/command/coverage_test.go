@@ -272,6 +272,10 @@ var badInput = []struct {
 	{"an object of unknown scope", schema.ObjectScope, "../../../compose/raw/testdata/many-unknown.txt"},
 	{"two owners of a Service, or of a database", schema.ObjectClaim, "testdata/build/claims-refused/want.txt"},
 	{"the same object twice", schema.ObjectDuplicate, "../../../compose/testdata/same-object.txt"},
+	{"an undeclared parameter", schema.ParameterUnknown, "testdata/delivery/package.txt"},
+	{"a missing parameter, a default that uses a later one", schema.ParameterMissing, "testdata/delivery/package.txt"},
+	{"a parameter of the wrong type", schema.ValueType, "testdata/delivery/package.txt"},
+	{"a chart that does not render", schema.ChartInvalid, "testdata/delivery/chart.txt"},
 	{"no object at all", schema.OutputEmpty, "testdata/build-nothing.txt"},
 }
 

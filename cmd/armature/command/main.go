@@ -8,8 +8,10 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // Main runs the program as it was called, and returns its exit status. The version is empty if
@@ -20,6 +22,7 @@ func Main(ctx context.Context, stamped string) int {
 		debug.SetGCPercent(200) // it ends soon, and memory is there to be used until then
 	}
 	utilruntime.ErrorHandlers = nil //nolint:reassign // client-go logs what it also returns
+	log.SetLogger(logr.Discard())   // or a client that starts late prints a stack trace
 	name, args := programName(os.Args)
 	return execute(ctx, name, args, os.Stdout, os.Stderr)
 }

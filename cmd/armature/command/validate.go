@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/armature-go/armature/cmd/armature/application"
+	"github.com/armature-go/armature/cmd/armature/source"
 	"github.com/armature-go/armature/cmd/armature/validate"
 	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/schema"
@@ -62,7 +63,7 @@ What an operator is known to refuse is a warning, and an error with --strict.`,
 			platform, problems := platformFiles.Read(application.Registry(), args)
 			o.Definitions, o.Files, o.In = sources, args, cmd.InOrStdin()
 			o.Registry, o.Build.Profile, o.Build.Policy = platform.Registry, platform.Profile, platform.Policy
-			o.Extensions = application.Extensions()
+			o.Extensions, o.Build.Load = application.Extensions(), source.NewLoader().Load
 			if require {
 				o.Unknown = schema.SeverityError
 			}
@@ -74,6 +75,7 @@ What an operator is known to refuse is a warning, and an error with --strict.`,
 	flags := cmd.Flags()
 	from.flags(cmd)
 	platformFlags(cmd, &platformFiles, &o.Build)
+	parameterFlags(cmd, &o.Parameters)
 	flags.BoolVar(&o.Build.Strict, "strict", false, "refuse references of Application documents to objects that are not among theirs, and what an operator is known to refuse, instead of a warning")
 	flags.BoolVar(&require, "require-crds", false, "refuse objects whose kind is not defined there, instead of a warning")
 	flags.StringVarP(&output, "output", "o", "text", "text, json or sarif")

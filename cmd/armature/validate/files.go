@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/armature-go/armature/cmd/armature/application"
 	"github.com/armature-go/armature/schema"
 )
 
@@ -70,6 +71,9 @@ func (r *run) inputs(ctx context.Context) []input {
 				r.reportUnreadable(file, err)
 			case entry.IsDir() && file != root && strings.HasPrefix(entry.Name(), "."):
 				return fs.SkipDir // such as .github, with files of others
+			case entry.IsDir() && application.IsPackage(file):
+				all = r.addFile(all, filepath.Join(file, "app.yaml"))
+				return fs.SkipDir // with values, charts and examples
 			case entry.IsDir(), file != root && !slices.Contains(extensions, filepath.Ext(file)):
 			default:
 				all = r.addFile(all, file)

@@ -20,13 +20,14 @@ import (
 
 // Options say what to check, and against what.
 type Options struct {
-	Registry    *compose.Registry   // of component types, for documents; nil takes them for objects
-	Extensions  []compose.Extension // whose lints apply to objects, too
-	Build       compose.Options     // for documents; Definitions is set here
-	Definitions []crd.Source        // of the kinds
-	Files       []string            // files and directories with objects; - is In
-	In          io.Reader           // only read if Files asks for it
-	Unknown     schema.Severity     // of an object whose kind nobody has defined
+	Registry    *compose.Registry      // of component types, for documents; nil takes them for objects
+	Extensions  []compose.Extension    // whose lints apply to objects, too
+	Build       compose.Options        // for documents; Definitions is set here
+	Parameters  application.Parameters // for documents in packages
+	Definitions []crd.Source           // of the kinds
+	Files       []string               // files and directories with objects; - is In
+	In          io.Reader              // only read if Files asks for it
+	Unknown     schema.Severity        // of an object whose kind nobody has defined
 }
 
 // Result is what Run has found.
@@ -40,6 +41,7 @@ type Result struct {
 // Run checks all objects in all files.
 func Run(ctx context.Context, o Options) Result {
 	r := run{Options: o, unknownKinds: map[string]bool{}, kinds: map[runtimeschema.GroupVersionKind]bool{}}
+	r.packages = application.NewPackages(o.Parameters)
 	r.tables = tablesOf(o.Extensions)
 	files := r.inputs(ctx)
 	r.loadDefinitions(ctx, files)
@@ -47,6 +49,7 @@ func Run(ctx context.Context, o Options) Result {
 		r.checkFile(ctx, file)
 	}
 	if o.Registry != nil {
+		r.report(r.packages.Problems(r.result.Problems)...)
 		o.Build.Definitions = r.set
 		o.Build.RequireDefinitions = o.Unknown == schema.SeverityError
 		_, found := o.Registry.Build(ctx, r.documents.Applications, o.Build)
@@ -100,6 +103,7 @@ type run struct {
 	Options
 	set          *crd.Set
 	tables       map[runtimeschema.GroupKind]kinds.Kind
+	packages     *application.Packages
 	result       Result
 	documents    compose.Documents
 	unknownKinds map[string]bool // kinds that nobody has defined, and that this was said of
@@ -126,7 +130,9 @@ func (r *run) checkObjects(ctx context.Context, name string, in io.Reader) {
 		case doc == nil:
 		case r.Registry != nil && compose.IsDocument(doc.Value):
 			r.result.Documents++
-			r.report(r.Registry.ReadDocument(&r.documents, doc, problems)...)
+			if r.packages.Substitute(doc) {
+				r.report(r.Registry.ReadDocument(&r.documents, doc, problems)...)
+			}
 		default:
 			asObjects = append(asObjects, doc.LocateProblems(r.checkObject(ctx, doc.Value, nil))...)
 			if r.Registry != nil && len(asDocuments) < maxListed {
