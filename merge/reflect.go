@@ -32,6 +32,7 @@ type goType struct {
 	reflect.Type
 	category category
 	fields   []goField // of a struct, with those of the structs that it inlines
+	sorted   []goField // the same by JSON name
 	elem     *goType   // of a map or slice
 }
 
@@ -45,6 +46,21 @@ type goField struct {
 	outerTag  string // the merge tag of the embedded field that inlines it
 }
 
+// read returns the field of a struct, and whether it is set.
+func (field *goField) read(parent reflect.Value) (reflect.Value, bool) {
+	v, err := parent.FieldByIndexErr(field.Index) // fails if an inlined struct is nil
+	// A key is the only field that may be a bare number, and 0 is a key like any other.
+	return v, err == nil && (!v.IsZero() || v.CanInt() || v.CanUint())
+}
+
+// locate returns the field of a struct for writing.
+func (field *goField) locate(v reflect.Value) reflect.Value {
+	for _, i := range field.Index {
+		v = allocate(v).Field(i)
+	}
+	return v
+}
+
 func (t *goType) findField(name string) *goField {
 	for i := range t.fields {
 		if t.fields[i].jsonName == name {
@@ -53,6 +69,8 @@ func (t *goType) findField(name string) *goField {
 	}
 	return nil
 }
+
+func (t *goType) isNull(v reflect.Value) bool { return !v.IsValid() || t.elem != nil && v.IsNil() }
 
 // newValue returns a pointer to a zero value.
 func (t *goType) newValue() any { return reflect.New(t.Type).Interface() }
@@ -87,6 +105,7 @@ func describeType(t reflect.Type, seen map[reflect.Type]*goType) *goType {
 	switch described.category {
 	case structType:
 		described.fields = listFields([]reflect.Type{t}, nil, seen)
+		described.sorted = slices.SortedFunc(slices.Values(described.fields), func(a, b goField) int { return cmp.Compare(a.jsonName, b.jsonName) })
 	case mapType, sliceType:
 		described.elem = describeType(t.Elem(), seen)
 	default:
@@ -157,7 +176,7 @@ func (f *folder) encodeLayer(t *goType, r *Rules, value any) any {
 func (f *folder) encodeValue(t *goType, r *Rules, v reflect.Value, path []string) any {
 	v = reflect.Indirect(v)
 	switch {
-	case f.err != nil, !v.IsValid(), t.elem != nil && v.IsNil():
+	case f.err != nil, t.isNull(v):
 		return nil
 	case len(path) > MaxDepth:
 		f.refuse(path[:1], tooDeep)
@@ -188,9 +207,7 @@ func (f *folder) encodeStruct(t *goType, r *Rules, v reflect.Value, path []strin
 	for i := range t.fields {
 		field := &t.fields[i]
 		rules := r.Fields[field.jsonName]
-		child, err := v.FieldByIndexErr(field.Index) // fails if an inlined struct is nil
-		// A key is the only field that may be a bare number, and 0 is a key like any other.
-		if rules != nil && err == nil && (!child.IsZero() || child.CanInt() || child.CanUint()) {
+		if child, isSet := field.read(v); rules != nil && isSet {
 			fields[field.jsonName] = f.encodeValue(field.typ, rules, child, append(path, field.jsonName))
 		}
 	}
@@ -259,11 +276,8 @@ func (f *folder) decodeValue(t *goType, r *Rules, tree any, v reflect.Value) {
 		}
 	default:
 		for name, child := range fields {
-			field, target := t.findField(name), v
-			for _, i := range field.Index {
-				target = allocate(target).Field(i)
-			}
-			f.decodeValue(field.typ, r.Fields[name], child, target)
+			field := t.findField(name)
+			f.decodeValue(field.typ, r.Fields[name], child, field.locate(v))
 		}
 	}
 }
@@ -290,4 +304,103 @@ func allocate(v reflect.Value) reflect.Value {
 		v.Set(reflect.New(v.Type().Elem()))
 	}
 	return reflect.Indirect(v)
+}
+
+// structFolder walks all layers at once, in the order of the trace, and builds JSON trees only for
+// leaves and for what needs the full rules. That takes a third of the time of foldTrees.
+type structFolder struct {
+	folder
+	trace Trace
+}
+
+// layerValue is what one layer has at a path.
+type layerValue struct {
+	layer string
+	value reflect.Value // no pointer
+}
+
+// foldStructs gives the result of foldTrees for layers without resets, or false if it cannot.
+func (t *Typed[T]) foldStructs(layers []TypedLayer[T]) (result T, _ Trace, ok bool) {
+	if len(t.rules.OneOf) > 0 {
+		return result, nil, false
+	}
+	values := make([]layerValue, 0, 8*len(layers)) // each level of the walk appends its own
+	for _, l := range layers {
+		if l.Value != nil {
+			values = append(values, layerValue{l.Name, reflect.ValueOf(l.Value).Elem()})
+		}
+	}
+	var f structFolder
+	f.foldFields(t.typ, t.rules, values, reflect.ValueOf(&result), newPath())
+	return result, f.trace, f.err == nil
+}
+
+// foldValue sets into, unless the values end in a null. It reports whether it did.
+func (f *structFolder) foldValue(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) bool {
+	if r.Strategy != Deep || len(r.OneOf) > 0 || len(path) > MaxDepth || f.err != nil || slices.ContainsFunc(values, func(v layerValue) bool { return t.isNull(v.value) }) {
+		tree := f.foldSubtrees(t, r, values, path)
+		f.decodeValue(t, r, tree, into)
+		return tree != nil
+	}
+	leaves := len(f.trace)
+	if t.category == mapType {
+		f.foldEntries(t, r, values, allocate(into), path)
+	} else {
+		f.foldFields(t, r, values, allocate(into), path)
+	}
+	if len(f.trace) == leaves {
+		f.trace = append(f.trace, Origin{slices.Clone(path), []Setting{{values[0].layer, map[string]any{}}}})
+	}
+	return true
+}
+
+func (f *structFolder) foldFields(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) {
+	for i := range t.sorted {
+		field, children := &t.sorted[i], values[len(values):]
+		for _, v := range values {
+			if child, isSet := field.read(v.value); isSet {
+				children = append(children, layerValue{v.layer, reflect.Indirect(child)})
+			}
+		}
+		if rules := r.Fields[field.jsonName]; rules != nil && len(children) > 0 {
+			f.foldValue(field.typ, rules, children, field.locate(into), append(path, field.jsonName))
+		}
+	}
+}
+
+func (f *structFolder) foldEntries(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) {
+	key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
+	entries := map[string][]layerValue{}
+	for _, v := range values {
+		for entry := v.value.MapRange(); entry.Next(); {
+			key.SetIterKey(entry)
+			entries[key.String()] = append(entries[key.String()], layerValue{v.layer, reflect.Indirect(entry.Value())})
+		}
+	}
+	into.Set(reflect.MakeMapWithSize(t.Type, len(entries)))
+	for _, name := range sortKeys(entries) {
+		key.SetString(name)
+		elem.SetZero()
+		if f.foldValue(t.elem, r.Each, entries[name], elem, append(path, name)) {
+			into.SetMapIndex(key, elem)
+		}
+	}
+}
+
+func (f *structFolder) foldSubtrees(t *goType, r *Rules, values []layerValue, path []string) (tree any) {
+	settings := make([]Setting, len(values))
+	for i, v := range values {
+		settings[i] = Setting{v.layer, f.encodeValue(t, r, v.value, path)}
+	}
+	if r.Strategy == Atomic && !slices.ContainsFunc(settings, func(s Setting) bool { return s.Value == nil }) {
+		f.trace = append(f.trace, Origin{slices.Clone(path), settings})
+		return settings[len(settings)-1].Value
+	}
+	f.changes = nil
+	for _, s := range settings {
+		f.layer = s.Layer
+		tree = f.mergeValue(r, tree, s.Value, path)
+	}
+	f.trace = append(f.trace, f.buildTrace()...)
+	return tree
 }

@@ -2,6 +2,7 @@ package merge
 
 import (
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -57,6 +58,16 @@ func NewTyped[T any]() (*Typed[T], error) {
 
 // Fold merges layers, the lowest first.
 func (t *Typed[T]) Fold(layers ...TypedLayer[T]) (T, Trace, error) {
+	if !slices.ContainsFunc(layers, func(l TypedLayer[T]) bool { return len(l.Reset) > 0 }) {
+		if result, trace, ok := t.foldStructs(layers); ok {
+			return result, trace, nil
+		}
+	}
+	return t.foldTrees(layers)
+}
+
+// foldTrees defines the result of a fold, and its errors: it merges the JSON tree of each layer in turn.
+func (t *Typed[T]) foldTrees(layers []TypedLayer[T]) (T, Trace, error) {
 	var f folder
 	tree := make(map[string]any, len(t.typ.fields))
 	for _, layer := range layers {

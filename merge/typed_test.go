@@ -1,6 +1,9 @@
 package merge_test
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -107,6 +110,53 @@ func TestTypedKeepsEveryKindOfLeaf(t *testing.T) {
 	}
 	got, _, err := typed.Fold(merge.TypedLayer[leaves]{Value: &want})
 	assertEqual(t, want, got, err)
+}
+
+func TestStructsFoldLikeTheirTrees(t *testing.T) {
+	type node struct {
+		*Inlined `json:",inline"`
+		CPU      *bounds                       `json:"cpu" merge:"deep"`
+		Raw      *runtime.RawExtension         `json:"raw"`
+		Ports    []port                        `json:"ports" merge:"key=number"`
+		Labels   map[string]map[string]*string `json:"labels" merge:"deep"`
+		Config   *config                       `json:"config" merge:"deep"`
+		Children map[string]*node              `json:"children" merge:"deep"`
+	}
+	choices := [][]string{
+		{"timeout: 1s", "timeout: 1m"},
+		{"cpu: {}", "cpu: {min: 1}", "cpu: {min: 2, max: 3Gi}"},
+		{"raw: {}", "raw: {a: [1, null]}"},
+		{"ports: []", "ports: [{number: 2}, {number: 1, open: true}]", "ports: [{number: 1, target: a}]"},
+		{"labels: {}", "labels: {a: null}", "labels: {a: {b: null}}", "labels: {a: {b: c}, d: {}}"},
+		{"config: {}", "config: {class: a, plugins: [a]}", "config: {claim: b, plugins: [b]}"},
+		{"children: {a: null}", "children: {a: NODE}", "children: {b: NODE, a: {}}"},
+	}
+	random := rand.New(rand.NewPCG(1, 0))
+	typed, err := merge.NewTyped[node]()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 1000 {
+		var layers []merge.TypedLayer[node]
+		for i := range random.IntN(5) {
+			text := "NODE"
+			for strings.Contains(text, "NODE") {
+				var fields []string
+				for _, choice := range choices {
+					if n := random.IntN(len(choice) + 2); n < len(choice) {
+						fields = append(fields, choice[n])
+					}
+				}
+				text = strings.Replace(text, "NODE", "{"+strings.Join(fields, ", ")+"}", 1)
+			}
+			layers = append(layers, merge.TypedLayer[node]{Name: fmt.Sprint(i, text), Value: parse[*node](t, text)})
+		}
+		want, wantTrace, _ := typed.FoldTrees(layers...)
+		got, trace, err := typed.Fold(layers...)
+		if err != nil || !reflect.DeepEqual(got, want) || !reflect.DeepEqual(trace, wantTrace) {
+			t.Fatalf("%v\ngot  %+v %v, %v\nwant %+v %v", layers, got, trace, err, want, wantTrace)
+		}
+	}
 }
 
 func TestTypedTrace(t *testing.T) {
