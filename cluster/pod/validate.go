@@ -18,8 +18,8 @@ import (
 )
 
 // Validate returns the first mistake in a template that the API server would refuse, without a
-// layer; nil if it finds none. It knows names, labels, ports, resources and affinities, and leaves
-// the rest to the server.
+// layer; nil if it finds none. It knows names, labels, ports, resources, probes, affinities and
+// tolerations, and leaves the rest to the server.
 func Validate(t *corev1.PodTemplateSpec) *merge.Error {
 	v := validator{first: ValidateMetadata(t)}
 	v.checkLabels(t.Spec.NodeSelector, "spec", "nodeSelector")
@@ -30,6 +30,10 @@ func Validate(t *corev1.PodTemplateSpec) *merge.Error {
 		ok := c.MaxSkew > 0 && (c.WhenUnsatisfiable == corev1.DoNotSchedule || c.WhenUnsatisfiable == corev1.ScheduleAnyway)
 		v.require(ok, "set a positive maxSkew, and whenUnsatisfiable to DoNotSchedule or ScheduleAnyway", "spec", "topologySpreadConstraints", "[topologyKey="+c.TopologyKey+"]")
 	}
+	for i, toleration := range t.Spec.Tolerations {
+		v.checkToleration(toleration, "spec", "tolerations", fmt.Sprintf("[%d]", i))
+	}
+	v.checkEnum(string(t.Spec.DNSPolicy), []string{"ClusterFirst", "ClusterFirstWithHostNet", "Default", "None"}, "spec", "dnsPolicy")
 	volumes, containers := map[string]bool{}, map[string]bool{}
 	for _, volume := range t.Spec.Volumes {
 		v.checkName(volume.Name, "volumes", volumes)
@@ -37,6 +41,8 @@ func Validate(t *corev1.PodTemplateSpec) *merge.Error {
 	for _, c := range listContainers(t) {
 		v.checkName(c.Name, c.list, containers)
 		v.checkContainer(c)
+		v.checkProbes(c)
+		v.checkEnum(string(c.ImagePullPolicy), []string{"Always", "IfNotPresent", "Never"}, "spec", c.list, "[name="+c.Name+"]", "imagePullPolicy")
 	}
 	return v.first
 }
@@ -75,6 +81,7 @@ func isInRange(q resource.Quantity) bool { return q.Sign() >= 0 && q.AsApproxima
 
 const (
 	badKey        = "the key is not valid; use at most 63 letters, digits and inner - _ . after an optional domain and slash"
+	badValue      = "the value is not valid; use at most 63 letters, digits and inner - _ ."
 	badObjectName = "the name is not valid; use lower-case letters, digits, and inner hyphens and dots"
 	badWeight     = "a weight is out of range; use one from 1 to 100"
 )
@@ -97,7 +104,7 @@ func (v *validator) require(ok bool, problem string, at ...string) { //nolint:re
 func (v *validator) checkLabels(set map[string]string, parent, field string) {
 	for _, key := range slices.Sorted(maps.Keys(set)) {
 		v.require(isKey(key), badKey, parent, field, key)
-		v.require(len(validation.IsValidLabelValue(set[key])) == 0, "the value is not valid; use at most 63 letters, digits and inner - _ .", parent, field, key)
+		v.require(len(validation.IsValidLabelValue(set[key])) == 0, badValue, parent, field, key)
 	}
 }
 
@@ -134,6 +141,35 @@ func (v *validator) checkContainer(c listedContainer) {
 	if s := c.SecurityContext; s != nil && ptr.Deref(s.Privileged, false) {
 		require(ptr.Deref(s.AllowPrivilegeEscalation, true), "the container forbids privilege escalation; also set allowPrivilegeEscalation to true", "securityContext", "privileged")
 	}
+}
+
+func (v *validator) checkEnum(value string, allowed []string, at ...string) {
+	if value != "" && !slices.Contains(allowed, value) {
+		v.require(false, "the value is not supported; use one of "+strings.Join(allowed, ", "), at...)
+	}
+}
+
+func (v *validator) checkProbes(c listedContainer) {
+	fields := []string{"readinessProbe", "livenessProbe", "startupProbe"}
+	for i, p := range []*corev1.Probe{c.ReadinessProbe, c.LivenessProbe, c.StartupProbe} {
+		if p == nil {
+			continue
+		}
+		at := []string{"spec", c.list, "[name=" + c.Name + "]", fields[i]}
+		v.require(p.ProbeHandler != corev1.ProbeHandler{}, "the probe has no handler; set exec, httpGet, tcpSocket or grpc", at...)
+		v.require(min(p.InitialDelaySeconds, p.TimeoutSeconds, p.PeriodSeconds, p.SuccessThreshold, p.FailureThreshold) >= 0, "a number is negative; use 0 for its default", at...)
+		v.require(i == 0 || p.SuccessThreshold <= 1, "only a readiness probe can require several successes; remove successThreshold", at...)
+	}
+}
+
+func (v *validator) checkToleration(t corev1.Toleration, at ...string) {
+	exists := t.Operator == corev1.TolerationOpExists
+	v.checkEnum(string(t.Operator), []string{"Equal", "Exists", "Gt", "Lt"}, append(at, "operator")...)
+	v.checkEnum(string(t.Effect), []string{"NoExecute", "NoSchedule", "PreferNoSchedule"}, append(at, "effect")...)
+	v.require(isKey(t.Key) || t.Key == "" && exists, badKey, append(at, "key")...)
+	v.require(!exists || t.Value == "", "the operator Exists takes no value; remove it, or use Equal", append(at, "value")...)
+	v.require(t.Operator == "Gt" || t.Operator == "Lt" || len(validation.IsValidLabelValue(t.Value)) == 0, badValue, append(at, "value")...)
+	v.require(t.TolerationSeconds == nil || t.Effect == corev1.TaintEffectNoExecute, "it applies only to evictions; set effect to NoExecute", append(at, "tolerationSeconds")...)
 }
 
 func (v *validator) checkAffinity(a corev1.Affinity) {
