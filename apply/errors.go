@@ -42,7 +42,7 @@ func (e *ConflictError) ConditionReason() condition.Reason { return condition.Co
 // DeniedError says that the server forbids a request: a permission is missing or, where Verb is
 // empty, a quota or a policy refuses it.
 type DeniedError struct {
-	Verb     string // get, patch, delete, create and patch; empty if no permission is missing
+	Verb     string // get, patch, delete, create and patch, escalate; empty if no permission is missing
 	Resource string // statefulsets.apps
 	Scope    string // namespace "shop", or the cluster
 	Cause    error  // what the server said
@@ -92,7 +92,7 @@ func (a *Applier) addMissingPermissions(ctx context.Context, err error) error {
 func (a *Applier) addMissingFinalizerPermission(ctx context.Context, req request, err error) error {
 	err = a.addMissingPermissions(ctx, err)
 	e, ok := errors.AsType[*DeniedError](err)
-	if !ok || e.Verb != "" || req.options.Ownership != object.Controlled {
+	if !ok || e.Verb != "" || a.explainEscalation(ctx, req, e) || req.options.Ownership != object.Controlled {
 		return err
 	}
 	owners, unknown := a.client.RESTMapper().RESTMapping(req.ownerKey.GVK.GroupKind(), req.ownerKey.GVK.Version)
