@@ -69,6 +69,7 @@ type ownerState struct {
 	secrets        redact.Values // secrets to redact
 	driverCache    sync.Map
 	throttledSince time.Time // zero unless the API server throttled the last pass
+	throttledUntil time.Time
 }
 
 func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, settings Settings) (*reconciler, error) {
@@ -123,13 +124,13 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	if wait := r.unchangedFor(req.NamespacedName, inputs); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
-	// 2. Read the owner, and skip it if the watches have shown it again without a change.
+	// 2. Read the owner, and skip it if the watches have shown it again without a change, or the API server has asked to wait.
 	cached, err := r.readOwner(ctx, req.NamespacedName)
 	if cached == nil || err != nil {
 		return ctrl.Result{}, err
 	}
 	inputs.uid, inputs.version = cached.GetUID(), cached.GetResourceVersion()
-	if wait := r.unchangedFor(req.NamespacedName, inputs); wait > 0 {
+	if wait := max(r.unchangedFor(req.NamespacedName, inputs), r.throttledFor(req.NamespacedName)); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
 	ctx, end := r.beginPass(ctx, req.NamespacedName)

@@ -46,5 +46,17 @@ func (s *ownerState) nextThrottleDelay(res component.Result, now time.Time) time
 		s.throttledSince = now
 	}
 	delay := max(asked, min(now.Sub(s.throttledSince), maxThrottleDelay))
-	return delay + rand.N(delay/5+1)
+	delay += rand.N(delay/5 + 1)
+	s.throttledUntil = now.Add(delay)
+	return delay
+}
+
+// throttledFor returns how long a throttled owner still has to wait, whatever its watches show.
+func (r *reconciler) throttledFor(name types.NamespacedName) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if state := r.owners[name]; state != nil && !state.throttledSince.IsZero() {
+		return state.throttledUntil.Sub(r.env.Now())
+	}
+	return 0
 }

@@ -56,12 +56,16 @@ type (
 
 const (
 	programVariable = "STORE_TEST_OPERATOR" // turns the test binary into the operator with this name
+	minimalProgram  = "minimal"             // the name of one without optional features
 	deadline        = 2 * time.Minute
 )
 
 func TestMain(m *testing.M) {
 	if name := os.Getenv(programVariable); name != "" {
 		opts := newOperator(withPodRules).Options()
+		if name == minimalProgram {
+			opts = newOperator(func(p *product) { p.Kinds.Owns = nil }).Options()
+		}
 		opts.Name = name
 		operator.Main(opts)
 	}
@@ -179,15 +183,21 @@ func newFixture(tb testing.TB, namespace string) *fixture {
 	install.Do(func() {
 		f.server.InstallCRDs(tb, os.DirFS("testdata"))
 		sharedClient = f.server.Client(tb, addToScheme)
-		var roles rbacv1.ClusterRoleList
-		f.must(json.Unmarshal([]byte(f.command("rbac", "-o", "json")), &roles))
-		for _, r := range roles.Items {
-			printedRules = append(printedRules, r.Rules...)
-		}
+		printedRules = f.printRules()
 		f.grant(printedRules)
 	})
 	f.client = sharedClient
 	return f
+}
+
+func (f *fixture) printRules() (rules []rbacv1.PolicyRule) {
+	f.Helper()
+	var roles rbacv1.ClusterRoleList
+	f.must(json.Unmarshal([]byte(f.command("rbac", "-o", "json")), &roles))
+	for _, r := range roles.Items {
+		rules = append(rules, r.Rules...)
+	}
+	return rules
 }
 
 func (f *fixture) grant(rules []rbacv1.PolicyRule) {
@@ -272,7 +282,7 @@ func (f *fixture) must(err error) {
 }
 
 var apiGroups = map[string]string{
-	"Store": "acceptance.armature.dev", "StatefulSet": "apps", "Deployment": "apps", "DaemonSet": "apps", "ControllerRevision": "apps", "Job": "batch",
+	"Store": "acceptance.armature.dev", "Depot": "acceptance.armature.dev", "StatefulSet": "apps", "Deployment": "apps", "DaemonSet": "apps", "ControllerRevision": "apps", "Job": "batch",
 	"PodDisruptionBudget": "policy", "Role": rbacv1.GroupName, "RoleBinding": rbacv1.GroupName,
 }
 
