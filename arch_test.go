@@ -40,7 +40,7 @@ var layers = []layer{
 	{[]string{"external"}, client}, // implements an interface that component owns
 	{[]string{"internal/cli"}, nil},
 	{[]string{"internal/connect", "internal/crds", "internal/metrics"}, runtime},
-	{[]string{"internal/certificate"}, runtime},
+	{[]string{"internal/certificate", "internal/shard"}, runtime},
 	{[]string{"internal/webhook"}, runtime},
 	{[]string{"internal/build", "internal/tree"}, client},
 	{[]string{"internal/spec"}, client},                         // describes an operator to the packages that follow

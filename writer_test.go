@@ -27,6 +27,7 @@ var writers = map[string]string{
 	"apply":                "objects, the status and the finalizers of their owner",
 	"operator":             "events and leases",
 	"internal/permission":  "access reviews, for operator",
+	"internal/shard":       "the leases of shards, for operator",
 	"internal/certificate": "the CA of the webhooks, and its caBundle",
 	"armaturetest":         "what a test needs before it starts: namespaces and definitions",
 }

@@ -105,6 +105,7 @@ func testChartMatchesCommands(t *testing.T) {
 		{3, "replicas=1", "", serve, ""},
 		{3, "rbac.namespaces={b,123,7},webhooks.certManager=true", "--namespaces=123,7,b", serve + " --webhook-cert-dir=/certs", ""},
 		{0, "rbac.namespaces={a,b},rbac.blockOwnerDeletion=true", "--namespaces=a,b", "", "--block-owner-deletion"},
+		{0, "sharded=true", "--sharded", "", ""},
 		{2, "webhooks.enabled=false", "", "", ""},
 		{3, "rbac.namespaced=true", "--namespaces=123", serve, ""},
 	}

@@ -87,6 +87,7 @@ func runCommand(opts Options, level *slog.LevelVar, accountDir string) *cobra.Co
 	flags.StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig file; empty means $KUBECONFIG, ~/.kube/config or the cluster that the program runs in")
 	flags.StringSliceVar(&settings.Namespaces, "namespaces", nil, "watch only these namespaces, separated by commas; without it, all of them")
 	flags.StringVar(&settings.LeaseIn, manifest.LeaseFlag, "", "namespace of the lease for leader election; empty means no election. Without it that is the pod's, if the program runs in a pod and may write leases there")
+	flags.BoolVar(&settings.Sharded, "sharded", false, "split the custom resources among all replicas; needs the roles of rbac --sharded")
 	flags.StringVar(&settings.Metrics, "metrics", "", "address to serve metrics on, such as :8080; empty means none")
 	flags.StringVar(&settings.Health, "health", "", "address to serve /healthz and /readyz on, such as :8081; empty means none")
 	flags.BoolVar(&settings.OwnOnly, "own-only", false, "cache only objects of this operator, not all objects of their kinds; for clusters where others have many")

@@ -123,6 +123,10 @@ type Settings struct {
 	OwnOnly    bool          // cache only those objects of managed kinds that have a component label; saves memory where others have many such objects
 	Resync     time.Duration // how often every owner gets a pass besides those that changes cause; 0 means every 10 hours
 
+	// Sharded splits the owners among all replicas, instead of leaving them to the leader. It
+	// requires LeaseIn; see docs/guides/sharding.md.
+	Sharded bool
+
 	// Webhooks say how to serve [Options.Webhooks]. The zero value serves none.
 	Webhooks WebhookSettings
 
@@ -225,6 +229,10 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 	if len(settings.Namespaces) > 0 {
 		o.Cache.NewInformer = informers.forbidden.newInformer
 	}
+	elector, err := newShardElector(cfg, &o, settings)
+	if err != nil {
+		return err
+	}
 	mgr, err := newManager(ctx, cfg, o)
 	if gk, absent := noKindMatch(err); absent {
 		return crds.NotServedError(gk.Kind, gk.Group)
@@ -243,6 +251,9 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 			return err
 		}
 		defer passes.Register(opts.Name, passes.Operator{Trigger: s.reconciler.revalidateAll, UntilNext: s.reconciler.nextPassDue})()
+	}
+	if err := all.restrictToShards(mgr, elector); err != nil {
+		return err
 	}
 	webhooks, err := serveWebhooks(mgr, op, opts.Webhooks, settings)
 	if err != nil {
@@ -344,7 +355,7 @@ func newStarter(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *
 }
 
 func scopeOf(program string, settings Settings) permission.Scope {
-	return permission.Scope{Namespaces: settings.Namespaces, LeaseNamespace: settings.LeaseIn, Lease: cmp.Or(settings.Lease, program)}
+	return permission.Scope{Namespaces: settings.Namespaces, LeaseNamespace: settings.LeaseIn, Lease: cmp.Or(settings.Lease, program), Sharded: settings.Sharded}
 }
 
 func kindsOf(scheme *runtime.Scheme, objects []object.Object) ([]schema.GroupVersionKind, error) {

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/armature-go/armature/apply"
@@ -41,6 +42,7 @@ const (
 // and starts the rest as soon as it can.
 type starter struct {
 	reconciler      *reconciler
+	sharded         *shardedReconciler // nil unless the operator is sharded
 	mgr             manager.Manager
 	operator        *spec.Operator
 	spec            *spec.Controller
@@ -342,10 +344,7 @@ func (s *starter) startWatches(ctx context.Context, found *access) error {
 	}
 	changed := s.reconciler.setAccess(found)
 	if s.controller == nil {
-		var err error
-		s.controller, err = ctrl.NewControllerManagedBy(s.mgr).Named(s.operator.Name+"-"+s.mapping.GroupVersionKind.Kind).
-			For(s.spec.NewOwner(), builder.WithPredicates(s.reconciler.changes.ownerPredicate())).WithOptions(s.limits.controllerOptions()).WatchesRawSource(s.reconciler.watches.source()).Build(s.reconciler)
-		if err != nil {
+		if err := s.startController(); err != nil {
 			return err
 		}
 	}
@@ -366,6 +365,17 @@ func (s *starter) startWatches(ctx context.Context, found *access) error {
 		s.reconciler.enqueueAll()
 	}
 	return nil
+}
+
+func (s *starter) startController() (err error) {
+	var r reconcile.Reconciler = s.reconciler
+	options := s.limits.controllerOptions()
+	if s.sharded != nil {
+		r, options.NeedLeaderElection = s.sharded, new(false)
+	}
+	s.controller, err = ctrl.NewControllerManagedBy(s.mgr).Named(s.operator.Name+"-"+s.mapping.GroupVersionKind.Kind).
+		For(s.spec.NewOwner(), builder.WithPredicates(s.reconciler.changes.ownerPredicate())).WithOptions(options).WatchesRawSource(s.reconciler.watches.source()).Build(r)
+	return err
 }
 
 // setProblems stores the problems, and logs the new ones. If a problem is gone, it enqueues all

@@ -6,6 +6,7 @@ imagePullSecrets: []
 
 # One replica leads, and the others are ready to take over.
 replicas: 2
+sharded: false # all replicas share the work instead
 
 # These values set both the roles and the namespaces that the operator watches.
 # By default it has its rights, including any on Secrets, in all namespaces.

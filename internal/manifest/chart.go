@@ -136,7 +136,7 @@ func (c *chart) addRoles() error {
 			return err
 		}
 	}
-	return nil
+	return c.addYAML("generated/roles-sharded.yaml", tree{"roles": chartRoles(permission.ShardLeases(releaseNamespace, c.Name))})
 }
 
 func chartRoles(permissions []permission.Permission) []tree {

@@ -39,6 +39,7 @@ func rbacCommand(p Program) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&scope.Namespaces, "namespaces", nil, "the watched namespaces, separated by commas; without it, all of them")
 	flags.StringVar(&scope.LeaseNamespace, LeaseFlag, "", "namespace of the lease for leader election; empty means no election. Without it that is the account's")
+	flags.BoolVar(&scope.Sharded, "sharded", false, "add the permissions for run --sharded")
 	flags.StringVar(&account, "service-account", "", "namespace/name of the account that gets the roles; without it, no binding is printed")
 	flags.BoolVar(&blocking, "block-owner-deletion", false, "add the permission to update finalizers of the operator's own kinds, which clusters with the admission plugin OwnerReferencesPermissionEnforcement require, such as OpenShift")
 	AddWebhookFlags(cmd, p.Webhooks, &webhooks)
@@ -50,6 +51,9 @@ func rbacCommand(p Program) *cobra.Command {
 		}
 		if subject != nil && !cmd.Flags().Changed(LeaseFlag) {
 			scope.LeaseNamespace, scope.Lease = subject.Namespace, permission.LeaseName(name, scope.Namespaces)
+		}
+		if scope.Sharded && scope.LeaseNamespace == "" {
+			return cli.Usagef("--sharded needs a namespace for its leases; set --%s or --service-account", LeaseFlag)
 		}
 		if err := validateNamespaces(append(slices.Clone(scope.Namespaces), cmp.Or(scope.LeaseNamespace, "none"))); err != nil {
 			return err

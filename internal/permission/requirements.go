@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/armature-go/armature/internal/shard"
 	"github.com/armature-go/armature/internal/spec"
 	"github.com/armature-go/armature/kind"
 	"github.com/armature-go/armature/object"
@@ -32,6 +33,7 @@ type Scope struct {
 	Namespaces     []string // watched namespaces; none means all
 	LeaseNamespace string   // empty means no leader election
 	Lease          string   // name of the lease
+	Sharded        bool
 }
 
 // RequirementsOf returns the requirements of a controller. The function maps its kinds to
@@ -84,6 +86,9 @@ func (r Requirements) Permissions() []Permission {
 	}
 	if r.LeaseNamespace != "" {
 		all = append(all, ForElection(r.LeaseNamespace, r.Lease)...)
+	}
+	if r.Sharded {
+		all = append(all, ShardLeases(r.LeaseNamespace, r.Lease)...)
 	}
 	return all
 }
@@ -161,6 +166,17 @@ func Lease(namespace, name string) []Permission {
 	held := lease
 	held.Name, held.Verbs = name, holdLeaseVerbs
 	return []Permission{lease, held}
+}
+
+// ShardLeases returns the permissions that sharding needs besides those of [Lease].
+func ShardLeases(namespace, leaderLease string) []Permission {
+	lease := Permission{Group: "coordination.k8s.io", Resource: "leases", Namespace: namespace, Verbs: "list"}
+	all := []Permission{lease}
+	for i := range shard.Count {
+		lease.Name, lease.Verbs = shard.LeaseName(leaderLease, i), "update"
+		all = append(all, lease)
+	}
+	return all
 }
 
 // ForElection adds the permission to write events in the old API, which client-go uses

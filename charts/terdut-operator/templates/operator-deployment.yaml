@@ -42,6 +42,9 @@ spec:
         {{- with $webhooks.certDir }}
         - --webhook-cert-dir={{ . }}
         {{- end }}
+        {{- if .Values.sharded }}
+        - --sharded
+        {{- end }}
         {{- range .Values.extraArgs }}
         - {{ quote . }}
         {{- end }}

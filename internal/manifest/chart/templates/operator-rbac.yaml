@@ -7,6 +7,9 @@
 {{- else }}
   {{- $roles = concat $roles ($printed | fromYaml).allNamespaces }}
 {{- end }}
+{{- if .Values.sharded }}
+  {{- $roles = concat $roles (.Files.Get "generated/roles-sharded.yaml" | replace "%RELEASE%" .Release.Namespace | fromYaml).roles }}
+{{- end }}
 {{- $rulesByNamespace := dict }}
 {{- range $roles }}
   {{- $_ := set $rulesByNamespace .namespace (concat (get $rulesByNamespace .namespace | default list) .rules | uniq) }}
