@@ -62,5 +62,5 @@ func (f fieldChange) writeNewValue(b *strings.Builder, prefix, name string) {
 		return
 	}
 	b.WriteString(prefix + name + header)
-	writeDiffSide(b, prefix+"  ", lines, nil)
+	writeDiffSide(b, prefix+"  ", lines, nil, maxNewLines)
 }

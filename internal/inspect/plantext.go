@@ -16,6 +16,12 @@ import (
 // columns is the maximum width of lines that can be shortened.
 const columns = cli.Columns
 
+// How many lines a plan shows of one value.
+const (
+	maxChangedLines = 10
+	maxNewLines     = 40 // in a new object
+)
+
 // text formats the plan for people.
 func (d planDocument) text() string {
 	var b strings.Builder
@@ -164,8 +170,8 @@ func (f fieldChange) writeText(b *strings.Builder, indent string) {
 	if len(removed)+len(added) == 0 && f.Old != nil && f.New != nil { // they differ in the final newline, or in redacted text
 		removed, added = []string{formatValue(f.Old)}, []string{formatValue(f.New)}
 	}
-	writeDiffSide(b, indent+"  - ", removed, added)
-	writeDiffSide(b, indent+"  + ", added, removed)
+	writeDiffSide(b, indent+"  - ", removed, added, maxChangedLines)
+	writeDiffSide(b, indent+"  + ", added, removed, maxChangedLines)
 	switch {
 	case f.Origin == "" && f.Reason != "":
 		writeWrapped(b, indent+"  (", f.Reason+")")
@@ -222,8 +228,7 @@ func subtractLines(lines, others []string) []string {
 
 // writeDiffSide writes the lines of one side of a difference, each from shortly before it
 // differs from the other side.
-func writeDiffSide(b *strings.Builder, prefix string, lines, others []string) {
-	const maxLines = 10
+func writeDiffSide(b *strings.Builder, prefix string, lines, others []string, maxLines int) {
 	for i, line := range lines {
 		if i == maxLines && len(lines) > maxLines+1 {
 			fmt.Fprintf(b, "%s… and %d more lines\n", prefix, len(lines)-maxLines)

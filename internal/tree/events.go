@@ -83,7 +83,7 @@ func eventsByObject(objects []*unstructured.Unstructured) map[types.UID][]Event 
 	return out
 }
 
-// selectEvents returns the latest events that matter for the node of an object, oldest first.
+// selectEvents returns the latest events that matter for an object, one per reason, oldest first.
 // They include those of hidden objects: only a ReplicaSet says why a Deployment gets no pods.
 func (b nodeBuilder) selectEvents(n Node, uid types.UID) []Event {
 	events := slices.Clone(b.events[uid])
@@ -96,7 +96,11 @@ func (b nodeBuilder) selectEvents(n Node, uid types.UID) []Event {
 	slices.SortFunc(events, func(a, b Event) int {
 		return cmp.Or(a.LastSeen.Compare(b.LastSeen), cmp.Compare(a.Type, b.Type), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Message, b.Message))
 	})
-	return events[max(0, len(events)-maxEvents):]
+	var latest []Event
+	for _, e := range events {
+		latest = append(slices.DeleteFunc(latest, func(earlier Event) bool { return earlier.Reason == e.Reason }), e)
+	}
+	return latest[max(0, len(latest)-maxEvents):]
 }
 
 // mattersFor reports whether the event may explain the present state of a node. Any event may for

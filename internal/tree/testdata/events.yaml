@@ -46,3 +46,5 @@ status: {phase: Running, conditions: [{type: Ready, status: "False", lastTransit
 {apiVersion: v1, kind: Event, involvedObject: {uid: b}, type: Normal, reason: Pulled, message: the image, lastTimestamp: "2026-01-01T00:00:02Z"}
 ---
 {apiVersion: v1, kind: Event, involvedObject: {uid: b}, type: Normal, reason: Started, message: the container, lastTimestamp: "2026-01-01T00:00:03Z"}
+---
+{apiVersion: v1, kind: Event, involvedObject: {uid: rs}, type: Warning, reason: FailedCreate, message: not shown, lastTimestamp: "2026-01-01T00:00:08Z"}
