@@ -1,5 +1,5 @@
 mkdir manifests
-cp operators/webapp/sample.yaml manifests
+cp operators/webapp/{sample,deploy}.yaml manifests
 # The commands of the hook and of the workflow accept a good file and reject a bad one.
 verify() {
   sed -nE 's/.*(entry|run): (armature validate)/\2/p' docs/guides/validate.md >checks
