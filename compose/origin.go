@@ -27,6 +27,14 @@ type Origin struct {
 // Authored reports whether the author wrote the element as it is.
 func (o Origin) Authored() bool { return o.Rule == "" }
 
+// Spellings is [schema.Document.Spellings] for a path in the properties of an authored element.
+func (o Origin) Spellings(p schema.Path) map[string]string {
+	if o.document == nil || len(o.sources) > 0 {
+		return nil
+	}
+	return o.document.Spellings(o.propertyPath(p))
+}
+
 // Source says where an author wrote a value that a rule has moved.
 type Source struct {
 	At    schema.Path // in the properties that the rule made, with all below it

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -48,6 +49,26 @@ func (d *Document) LocateProblems(problems Problems) Problems {
 		p.Line, p.Column = value.Line+d.lineOffset, value.Column
 	}
 	return problems
+}
+
+// Spellings returns how the text writes the numbers and booleans of the object at a path, by key:
+// 1.10, 010 or yes. It returns nil if the text has nothing at the path.
+func (d *Document) Spellings(p Path) map[string]string {
+	known, n := entryIndex{}, d.rootNode()
+	for _, step := range p {
+		if _, n = known.lookup(n, step); n == nil {
+			return nil
+		}
+	}
+	all := map[string]string{}
+	for key, entry := range known.entriesOf(n) {
+		text := cmp.Or(entry.value.Alias, entry.value).Value
+		switch value, _ := resolveScalar(text); value.(type) {
+		case int64, float64, bool:
+			all[key] = text
+		}
+	}
+	return all
 }
 
 // isBlockText reports whether a text is written as a block of lines.

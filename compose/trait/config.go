@@ -3,7 +3,7 @@ package trait
 import (
 	"cmp"
 	"slices"
-	"strconv"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -11,6 +11,7 @@ import (
 	"github.com/armature-go/armature/compose"
 	"github.com/armature-go/armature/compose/internal/property"
 	"github.com/armature-go/armature/compose/lint"
+	"github.com/armature-go/armature/schema"
 )
 
 func objectNameLint(pattern string) compose.Lint {
@@ -22,7 +23,7 @@ func configMap() handler {
 		about: describe("configmap", "a ConfigMap, which the pods can mount or read as environment", property.Fields{
 			"target": targetField, "container": containerField, "mountPath": mountPathField, "envFrom": envFromField,
 			"name": property.Required(property.String("the name of the ConfigMap")),
-			"data": property.Of[tree]("its content; numbers and booleans become strings"),
+			"data": property.Of[tree]("its content; numbers and booleans keep their spelling"),
 		}),
 		lints: []compose.Lint{
 			objectNameLint("name"),
@@ -37,17 +38,27 @@ func configMap() handler {
 			}),
 		},
 		apply: func(c *call) {
-			name, data := c.objectName(), tree{}
-			for _, v := range c.Select("data.*") {
-				data[v.Key()] = v.Text()
-				if number, ok := v.Raw().(float64); ok {
-					data[v.Key()] = strconv.FormatFloat(number, 'f', -1, 64)
-				}
-			}
-			c.create("v1", "ConfigMap", name, tree{"data": data})
+			name := c.objectName()
+			c.create("v1", "ConfigMap", name, tree{"data": c.dataAsStrings()})
 			c.attach(name, tree{"configMap": tree{"name": name}}, tree{"configMapRef": tree{"name": name}})
 		},
 	}
+}
+
+// dataAsStrings returns the property data with numbers and booleans as their author wrote them.
+func (c *call) dataAsStrings() tree {
+	spellings := sync.OnceValue(func() map[string]string { return c.Trait.Origin.Spellings(schema.At("data")) })
+	data := tree{}
+	for _, v := range c.Select("data.*") {
+		data[v.Key()] = v.Raw()
+		if _, isString := v.Raw().(string); !isString {
+			data[v.Key()] = cmp.Or(spellings()[v.Key()], v.Text())
+		}
+		if _, isFloat := v.Raw().(float64); isFloat && spellings()[v.Key()] == "" {
+			c.report(schema.ValueType, v.Path(), "this number comes from a profile or a parameter, and may have lost digits", "put it in quotes there")
+		}
+	}
+	return data
 }
 
 func secret() handler {

@@ -89,6 +89,16 @@ func TestUnrelatedComponentChangesNothing(t *testing.T) {
 	}
 }
 
+func TestConfigMapKeepsSpelling(t *testing.T) {
+	for _, text := range []string{"1.10", "1.0", "010", "1e3", "0x1F", "yes", "123456789012345678901234"} {
+		objects, problems := input{traits: with("configmap", "name: a, data: {a: &a "+text+", b: *a}")}.build(t)
+		must(t, problems.Err())
+		if got := lint.Of(objects[len(objects)-1].Tree).Get("data").Map(); got["a"] != text || got["b"] != text {
+			t.Errorf("%s became %v", text, got)
+		}
+	}
+}
+
 // damage replaces one field somewhere in the components of a document.
 func damage(t *testing.T, random *rand.Rand, document string) (text, change string) {
 	t.Helper()

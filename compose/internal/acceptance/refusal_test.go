@@ -103,6 +103,7 @@ var (
 		{traits: with("configmap", "name: a, mountPath: /a") + with("secret", "secretName: b, mountPath: /a/")},
 		{traits: with("secret", "secretName: a, mountPath: /b") + with("configmap", "name: a, mountPath: /a")},
 		{traits: with("configmap", "name: a, data: {a: {b: c}}")},
+		{traits: with("configmap", "name: a"), capabilities: "configmap: {rendering: {data: {version: 1.10}}}"},
 		{traits: with("topology-spread", "target: api")},
 		{others: database(with("configmap", "name: a, mountPath: /a"))},
 		{traits: with("external-secret", "secretName: a, data: [{secretKey: A, remoteRef: {kye: b}}]")},
