@@ -81,6 +81,7 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 
 FUZZED := compose/parameter/FuzzSubstitute compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
 FUZZED += cluster/connection/FuzzJDBCURL
+FUZZED += cmd/armature/scaffold/FuzzNames
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
 # share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
@@ -135,7 +136,7 @@ race: build bin/testsum ## all tests of the library under the race detector
 	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt 'go test -race -count=1 -p=1 -parallel=$(PARALLEL) -timeout=30m -json ./...'
 
 .PHONY: outside
-outside: ## follow the first guide as somebody does who has no checkout
+outside: plane ## follow the first guide without a checkout, and the guide from kubebuilder
 	go test -C tools -count=1 -timeout=20m -v ./outside
 
 .PHONY: golden

@@ -74,6 +74,7 @@ var special = map[string][]string{
 	"internal/metrics":               {"github.com/prometheus/client_golang"},
 	"internal/tree":                  {"golang.org/x/term"},
 	"operator/cli":                   {"github.com/spf13/cobra"},
+	"cmd/armature/scaffold":          {"golang.org/x/mod"},
 	"operator":                       {"go.opentelemetry.io/otel", "github.com/spf13/cobra", "github.com/go-logr/logr", "k8s.io/klog/v2", "golang.org/x/time/rate"},
 
 	"cmd/armature/command": {"github.com/go-logr/logr", "sigs.k8s.io/controller-runtime/pkg/log"},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/armature-go/armature/cmd/armature/scaffold"
 	"github.com/armature-go/armature/internal/cli"
 )
 
@@ -23,5 +24,6 @@ func execute(ctx context.Context, name string, args []string, stdout, stderr io.
 		buildCommand(), demoCommand(), downloadCommand(), explainCommand(), guardCommand(), planCommand(), schemaCommand(), treeCommand(), typesCommand(), validateCommand(), versionCommand(),
 	)
 	root.AddCommand(applyCommand(), diffCommand())
+	root.AddCommand(scaffold.Command(version, buildInfo()))
 	return cli.Execute(ctx, root, args, stdout, stderr)
 }
