@@ -20,6 +20,7 @@ import (
 // testedElsewhere names the tests of the pages that work in a module of their own.
 var testedElsewhere = map[string]string{
 	"docs/guides/first-operator.md": "tools/outside",
+	"docs/guides/kubebuilder.md":    "tools/outside",
 }
 
 // skipStatus is the exit status of the function need in testdata/prelude.sh.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -19,16 +20,19 @@ import (
 const (
 	armature = "github.com/armature-go/armature"
 	root     = "../.."
-	guide    = root + "/docs/guides/first-operator.md"
+	guide    = "first-operator.md"
 )
 
-// A git repository in a directory stands in for the public one.
+// A git repository in a directory stands in for the public one. The test stops once the new operator
+// is built: the steps after that fetch nothing.
 func TestGuideWithGit(t *testing.T) {
 	repo := filepath.Join(t.TempDir(), "armature.git")
 	git(t, "init", "--quiet", "--bare", "--initial-branch=main", repo)
 	git(t, "-C", repo, "config", "receive.shallowUpdate", "true") // CI may have a shallow clone
 	git(t, "-C", root, "push", "--quiet", "file://"+repo, commit(t, root)+":refs/heads/main")
-	newPlace(t, "GOPRIVATE="+armature, "GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+repo+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+armature).follow(t)
+	steps := readSteps(t, guide)
+	created := slices.IndexFunc(steps, func(s step) bool { return strings.HasPrefix(s.command, "cd ") })
+	newPlace(t, "GOPRIVATE="+armature, "GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+repo+".insteadOf", "GIT_CONFIG_VALUE_0=https://"+armature).follow(t, "", steps[:created+1], requiresInstalledVersion)
 }
 
 // Archives of the modules in a directory stand in for those of a module proxy. Their version is
@@ -43,7 +47,7 @@ func TestGuideWithArchives(t *testing.T) {
 	for _, dir := range []string{"", "plane"} {
 		publish(t, proxy, revision, module.Version{Path: strings.TrimSuffix(armature+"/"+dir, "/"), Version: version}, dir)
 	}
-	newPlace(t, "GOPROXY=file://"+proxy+","+goEnv(t, "GOPROXY"), "GONOSUMDB="+armature).follow(t)
+	newPlace(t, "GOPROXY=file://"+proxy+","+goEnv(t, "GOPROXY"), "GONOSUMDB="+armature).follow(t, "", readSteps(t, guide), requiresInstalledVersion+programs)
 }
 
 // publish puts a module into a directory that is laid out as module proxies are.
@@ -123,20 +127,15 @@ func forget(t *testing.T, cache string) {
 	}
 }
 
-// follow does what the guide says, and then uses the programs that the guide does not need.
-func (p place) follow(t *testing.T) {
+// follow takes the steps of a guide between two scripts.
+func (p place) follow(t *testing.T, before string, steps []step, after string) {
 	t.Helper()
-	text, err := os.ReadFile(guide)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var script strings.Builder
-	script.WriteString(planeFlags + "shopt -s expand_aliases\n")
-	steps := read(string(text))
+	script.WriteString(planeFlags + editFunction + "shopt -s expand_aliases\n" + before)
 	for _, s := range steps {
 		s.write(&script)
 	}
-	script.WriteString(programs)
+	script.WriteString("echo '$ '\n" + after)
 	file := filepath.Join(p.dir, "guide.sh")
 	if err := os.WriteFile(file, []byte(script.String()), 0o644); err != nil {
 		t.Fatal(err)
@@ -160,6 +159,7 @@ func (p place) follow(t *testing.T) {
 		p.stop(t, cmd.Process.Pid)
 		t.Fatalf("following the guide: %v\n%s", err, said)
 	}
+	t.Logf("%s", said)
 	compare(t, steps, string(said))
 }
 
@@ -186,10 +186,13 @@ go() {
 }
 `
 
+const requiresInstalledVersion = `
+[ "$(go list -m ` + armature + `)" = "github.com/armature-go/$(armature version | head -n 1)" ] || { cat go.mod; exit 1; }
+`
+
 // programs uses what go install makes.
 const programs = `
-go install ` + armature + `/cmd/armature@latest ` + armature + `/cmd/armature/kubectl-armature@latest ` + armature + `/cmd/armature/armature-vet@latest || exit
-armature version || exit
+go install ` + armature + `/cmd/armature/kubectl-armature@latest ` + armature + `/cmd/armature/armature-vet@latest || exit
 kubectl-armature version || exit
 go vet -vettool=$(which armature-vet) errors || exit
 go vet -vettool="$VET" ./... || exit

@@ -2,76 +2,88 @@ package outside
 
 import (
 	"fmt"
-	"path"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 )
 
-// step is what a reader of a page does next: writes a file, or types a command.
+// step is what a reader of a page does next: edits a file, or types a command.
 type step struct {
-	file, text string
-	command    string
-	prints     []string // lines that the page shows
+	file, before, after string // equal texts say that the file has this code
+	command             string
+	prints              []string // lines that the page shows
 }
 
-var (
-	quotation = regexp.MustCompile("(?s)^<!-- from (\\S+) -->\n```(?:go|yaml)\n(.*?)```\n")
-	fence     = regexp.MustCompile("(?s)^```.*?\n```\n")
-	shell     = regexp.MustCompile(`^(    .*\n|\n)+`)
-)
+// block matches a code block, and the file that the sentence before it ends with.
+var block = regexp.MustCompile("(?s)(?:`([^`\\s]+)`:\n\n)?```(\\w+)\n(.*?)```\n")
 
-// read returns the steps of a page. What is indented by four spaces is typed, or where there
-// are lines that begin with $, these are.
-func read(page string) []step {
-	var steps []step
-	for page != "" {
-		if m := quotation.FindStringSubmatch(page); m != nil {
-			steps = append(steps, step{file: path.Base(m[1]), text: m[2]})
-			page = page[len(m[0]):]
-			continue
-		}
-		if other := fence.FindString(page); other != "" {
-			page = page[len(other):]
-			continue
-		}
-		if block := shell.FindString(page); strings.TrimSpace(block) != "" {
-			steps = append(steps, typed(block)...)
-			page = page[len(block):]
-			continue
-		}
-		_, page, _ = strings.Cut(page, "\n")
+// readSteps returns the steps of a guide.
+func readSteps(t *testing.T, guide string) []step {
+	t.Helper()
+	page, err := os.ReadFile(root + "/docs/guides/" + guide)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return steps
-}
-
-func typed(block string) []step {
 	var steps []step
-	prompts := strings.Contains("\n"+block, "\n    $ ")
-	for line := range strings.Lines(block) {
-		line = strings.TrimSpace(line)
-		command, prompt := strings.CutPrefix(line, "$ ")
-		switch {
-		case line == "":
-		case prompt || !prompts:
-			steps = append(steps, step{command: command})
+	for _, m := range block.FindAllStringSubmatch(string(page), -1) {
+		switch file, language, text := m[1], m[2], m[3]; {
+		case language == "console":
+			steps = append(steps, parseConsole(text)...)
+		case language == "diff" && file != "":
+			steps = append(steps, step{file: file, before: diffSide(text, '-'), after: diffSide(text, '+')})
+		case file != "":
+			steps = append(steps, step{file: file, before: text, after: text})
 		default:
-			last := &steps[len(steps)-1]
-			last.prints = append(last.prints, line)
+			t.Fatalf("%s has a block that is neither typed nor from a file:\n%s", guide, text)
 		}
 	}
 	return steps
 }
 
-// write adds a step to a script, which ends where a command fails. An operator's plan ends
-// with 4 if it has found changes.
+func parseConsole(text string) []step {
+	var steps []step
+	for line := range strings.Lines(text) {
+		if command, typed := strings.CutPrefix(strings.TrimSpace(line), "$ "); typed {
+			steps = append(steps, step{command: command})
+		} else if command != "" {
+			last := &steps[len(steps)-1]
+			last.prints = append(last.prints, command)
+		}
+	}
+	return steps
+}
+
+// diffSide returns the text before (-) or after (+) a change.
+func diffSide(diff string, sign byte) string {
+	var side strings.Builder
+	for line := range strings.Lines(diff) {
+		if line[0] == ' ' || line[0] == sign {
+			side.WriteString(line[1:])
+		}
+	}
+	return side.String()
+}
+
+// editFunction replaces a text in a file, and fails if the file does not have it.
+const editFunction = `
+edit() {
+	local text=$(cat "$1")$'\n'
+	[[ $text == *"$2"* ]] || { echo "$1 does not have: $2"; exit 1; }
+	printf %s "${text/"$2"/"$3"}" >"$1"
+}
+`
+
+// write adds a step to a script, which ends where a command fails. A comment names another exit
+// status than 0.
 func (s step) write(script *strings.Builder) {
 	if s.file != "" {
-		fmt.Fprintf(script, "cat >%s <<'END OF FILE'\n%sEND OF FILE\n", s.file, s.text)
+		fmt.Fprintln(script, "edit", quote(s.file), quote(s.before), quote(s.after))
 		return
 	}
+	_, status, _ := strings.Cut(s.command, "# exits with ")
 	fmt.Fprintf(script, "echo %s\n%s\n", quote("$ "+s.command), s.command)
-	script.WriteString("status=$?; if [ $status != 0 ] && [ $status != 4 ]; then echo \"exit status $status\"; exit 1; fi\n")
+	fmt.Fprintf(script, "status=$?; [ $status -eq 0%s ] || { echo \"exit status $status\"; exit 1; }\n", status)
 }
 
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
@@ -96,7 +108,7 @@ func compare(t *testing.T, steps []step, log string) {
 		}
 		for _, line := range s.prints {
 			if line != "…" && !there[varying.ReplaceAllString(line, "#")] {
-				t.Errorf("%s\ndoes not print\n%s\nas %s has it, but\n%s", s.command, line, guide, printed)
+				t.Errorf("%s\ndoes not print\n%s\nas the guide has it, but\n%s", s.command, line, printed)
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The test types the guide's step with real containers, and expects what the guide shows.
+// The test types the commands of README.md, and expects what it shows.
 func TestThePageAnswers(t *testing.T) {
 	plane, planeErr := filepath.Abs(cmp.Or(os.Getenv("ARMATURE_PLANE"), "../../../bin/plane"))
 	if err := exec.Command("unshare", "--map-root-user", "--mount", "which", plane, "crun", "curl", "/usr/bin/python3").Run(); err != nil {
@@ -18,7 +18,7 @@ func TestThePageAnswers(t *testing.T) {
 	}
 	dir := t.TempDir()
 	self, selfErr := os.Executable()
-	guide, err := os.ReadFile("../../../docs/guides/first-operator.md")
+	guide, err := os.ReadFile("README.md")
 	if err := errors.Join(planeErr, selfErr, err, os.CopyFS(dir, os.DirFS(".")), os.Symlink(self, dir+"/website-operator"), os.Symlink(plane, dir+"/plane")); err != nil {
 		t.Fatal(err)
 	}
