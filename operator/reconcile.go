@@ -91,7 +91,7 @@ func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, 
 		r.env.Now = settings.Now
 	}
 	r.applier = op.Applier(r.client, apply.Options{APIReader: r.live, Now: r.env.Now, Minor: minor, AdoptableKinds: settings.AdoptableKinds})
-	r.env.Applier = r.applier
+	r.env.Applier, r.builder.Minor = r.applier, minor
 	r.setAccess(&access{owns: c.Owns})
 	return r, nil
 }

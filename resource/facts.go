@@ -31,6 +31,7 @@ type Facts struct {
 	owned      func() (map[object.Key]object.Object, error) // nil means that the owner has no objects
 	shared     map[object.Key]bool                          // see SharedFact; false hides an object that does not consent
 	denied     map[object.Key]error
+	minor      int
 	err        error
 }
 
@@ -141,6 +142,13 @@ func (f *Facts) IsServed(like object.Object) bool {
 
 // AnswerServed sets the function that answers [Facts.IsServed].
 func (f *Facts) AnswerServed(serves func(schema.GroupVersionKind) (bool, error)) { f.serves = serves }
+
+// ServerMinor returns the minor version that the API server had when the operator started. Without
+// a cluster it is 0, which stands for the newest.
+func (f *Facts) ServerMinor() int { return f.minor }
+
+// AnswerServerMinor sets what [Facts.ServerMinor] returns.
+func (f *Facts) AnswerServerMinor(minor int) { f.minor = minor }
 
 // Owned returns the objects that the operator has made for the owner, as the cache has them. They
 // are no copies: neither they nor the map may be changed. It takes no request and no further watch.

@@ -64,6 +64,7 @@ type Builder struct {
 	Kinds      []schema.GroupVersionKind // components may ask for facts of these kinds, in the namespace of the owner
 	Mapper     meta.RESTMapper           // tells which kinds are cluster-scoped; nil without a cluster
 	AnyFact    bool                      // components may ask for everything; for simulations, which know no declared kinds
+	Minor      int                       // of the API server; 0 means the newest
 }
 
 // Components calls the function until it asks for no unknown fact, and returns its last result.
@@ -98,6 +99,7 @@ func (b *Builder) Components(ctx context.Context, owner component.Owner, reader 
 func (b *Builder) newFacts(ctx context.Context, owner component.Owner, reader Reader, known knownFacts) *resource.Facts {
 	facts := resource.NewFacts(b.Scheme, known.objects)
 	facts.AnswerDenied(known.denied)
+	facts.AnswerServerMinor(b.Minor)
 	for q, objects := range known.lists {
 		facts.Answer(q, objects)
 	}

@@ -77,6 +77,7 @@ func newSession(in *input, cfg *rest.Config, namespaces, adoptableKinds []string
 	for _, c := range in.Controllers {
 		applier := in.Applier(s.client, apply.Options{APIReader: s.client, Minor: minor, AdoptableKinds: adoptableKinds})
 		found := &controller{Controller: c, builder: in.Builder(c, mapper), applier: applier}
+		found.builder.Minor = minor
 		for _, gvk := range c.Owns {
 			mapping, err := s.mapping(gvk)
 			switch {
