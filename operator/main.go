@@ -35,6 +35,12 @@ func Main(opts Options) {
 	os.Exit(execute(ctrl.SetupSignalHandler(), opts, level, os.Args[1:], os.Stdout, os.Stderr))
 }
 
+// Execute runs one command line of the operator within this process, and returns the exit status
+// that [Main] would end with. It leaves the global loggers alone.
+func (o Options) Execute(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return execute(ctx, o, new(slog.LevelVar), args, stdout, stderr)
+}
+
 // setUpLogging sends the logs of the process, including those of client-go, to w, and returns
 // their level. Other goroutines read the global loggers without a lock, so this must happen
 // once, before the first controller; later only the level changes.
