@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"slices"
@@ -35,6 +36,8 @@ type Network struct {
 	expired map[string]int           // how many watches must list again, by resource
 	writes  []Write
 	watches map[*watchStream]bool // the open ones
+	random  *rand.Rand
+	share   float64 // of the writes that fail at random
 }
 
 // Wrap sends the requests of clients with this configuration through the network. These clients
@@ -97,6 +100,14 @@ func (n *Network) Fail(code int, requests ...string) {
 		}
 	})
 }
+
+// FailRandomly answers a share of the writes with 409, 429, 500 or 503, until a call with the
+// share 0. The seed decides which ones.
+func (n *Network) FailRandomly(seed uint64, share float64) {
+	n.update(func() { n.random, n.share = rand.New(rand.NewPCG(seed, 0)), share })
+}
+
+var randomCodes = []int{http.StatusConflict, http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusServiceUnavailable}
 
 // Writes returns the writes to objects and their status so far, with their bodies, and with
 // those that the server refused. Dry runs, leases, events and reviews are not among them.
@@ -166,6 +177,9 @@ func (n *Network) faultFor(e auditEvent, query url.Values) (code int, version st
 	resource := e.resource()
 	if code := cmp.Or(n.codes[e.Verb+" "+resource], n.codes[resource], n.codes[""]); code != 0 {
 		return code, ""
+	}
+	if n.share > 0 && e.isWrite() && n.random.Float64() < n.share {
+		return randomCodes[n.random.IntN(len(randomCodes))], ""
 	}
 	stale := n.stale[resource]
 	switch lists := query.Has("sendInitialEvents"); {
