@@ -47,7 +47,7 @@ demo-containers: plane ## the same operator and its pods as real containers; nee
 	plane/demo/containers.sh
 
 .PHONY: demo-trino
-demo-trino: plane trino ## a real Trino is scaled, changed, broken and stopped; needs crun, and 10 GB of memory
+demo-trino: plane trino oauth2-proxy ## a real Trino is scaled, changed, broken and stopped; needs crun, prometheus, and 10 GB of memory
 	go build -o bin/ ./operators/cmd/trino-operator
 	operators/trino/demo/demo.sh
 
@@ -68,6 +68,13 @@ seaweedfs: $(ARMATURE_SEAWEEDFS)/bin ## fetch the S3 server of Trino's test from
 $(ARMATURE_SEAWEEDFS)/bin:
 	micromamba create -y -q -p '$(ARMATURE_SEAWEEDFS)' --override-channels -c conda-forge seaweedfs=4.18
 
+OAUTH2_PROXY_DIR := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/armature/oauth2-proxy
+export PATH := $(PATH):$(OAUTH2_PROXY_DIR)/bin
+
+.PHONY: oauth2-proxy
+oauth2-proxy: ## fetch oauth2-proxy from conda-forge, unless it is in PATH
+	@command -v oauth2-proxy >/dev/null || micromamba create -y -q -p '$(OAUTH2_PROXY_DIR)' --override-channels -c conda-forge oauth2-proxy=7.15.1
+
 # Debian's Alertmanager has no url_file yet, and go install of a newer one than this lacks its web page.
 ALERTMANAGER ?= bin/alertmanager
 bin/alertmanager:
@@ -80,7 +87,7 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 # --- tests
 
 FUZZED := compose/parameter/FuzzSubstitute compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
-FUZZED += cluster/connection/FuzzJDBCURL
+FUZZED += cluster/connection/FuzzJDBCURL cluster/sidecar/FuzzAggregator
 FUZZED += cmd/armature/scaffold/FuzzNames
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They

@@ -12,8 +12,10 @@ import (
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster/configfile"
+	"github.com/armature-go/armature/cluster/logging"
 	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
+	"github.com/armature-go/armature/cluster/sidecar"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
@@ -30,6 +32,10 @@ type Catalog[C Config] struct {
 	Objects      []object.Object   // further objects of the cluster, applied before the role groups
 	Discovery    map[string]string // data of a ConfigMap with the name of the cluster, for clients; nil for none
 	Hooks        []Hook[C]
+
+	// VectorAggregator is the value of spec.clusterConfig.vectorAggregatorConfigMapName; nil if the
+	// product has no such field.
+	VectorAggregator *string
 }
 
 // Role declares a role. Only Name is required.
@@ -45,8 +51,14 @@ type Role[C Config] struct {
 	// there is no default liveness probe. Image, resources and arguments are the user's.
 	Container corev1.Container
 
+	Sidecars         []sidecar.Sidecar // ServicePorts and MetricsPort may name their ports
+	Logs             []logging.Producer
+	OwnsVectorConfig bool // Derive returns [sidecar.VectorFile]
+
 	ServicePorts             []string // names of the ports of the client Service; none means no such Service
 	MetricsPort, MetricsPath string   // name of the port of the metrics Service, and an optional path
+	MetricsScheme            string   // empty means http
+	Internal                 bool     // a NetworkPolicy admits no clients to its ServicePorts
 	PublishNotReadyAddresses bool     // peers resolve each other before they are ready
 	PodManagement            appsv1.PodManagementPolicyType
 
@@ -92,6 +104,9 @@ type Derived struct {
 	SecretVolumes   []platform.SecretVolume
 	ListenerVolumes []platform.ListenerVolume
 	TLSSecrets      []string // Secrets that EditPod mounts, and that need a tls.key and a tls.crt that has not expired
+
+	Sidecars []sidecar.Sidecar // beside those of the role
+	Warnings map[string]string // messages for the user, by the reason of their event
 }
 
 // Validate returns all mistakes in the declarations. A pass calls it, and so can a product's tests.
@@ -147,6 +162,9 @@ func (r *Role[C]) findProblems() []string {
 		require(!pod.IsReservedVolume(v.name()) && !slices.Contains(taken, v.name()), "the name of data volume "+v.name()+" is taken")
 		taken = append(taken, v.name())
 	}
+	if err := logging.Validate(r.Logs); err != nil {
+		problems = append(problems, err.Error())
+	}
 	if r.Defaults != nil {
 		if _, err := decodeAffinity(defaultsLayer, (*r.Defaults).Common().Affinity); err != nil {
 			problems = append(problems, err.Error())
@@ -156,10 +174,23 @@ func (r *Role[C]) findProblems() []string {
 }
 
 func (r *Role[C]) findPort(name string) *corev1.ContainerPort {
-	if i := slices.IndexFunc(r.Container.Ports, func(p corev1.ContainerPort) bool { return p.Name == name }); i >= 0 {
-		return &r.Container.Ports[i]
+	ports := slices.Clip(r.Container.Ports)
+	for _, s := range r.Sidecars {
+		ports = append(ports, s.Container.Ports...)
+	}
+	if i := slices.IndexFunc(ports, func(p corev1.ContainerPort) bool { return p.Name == name }); i >= 0 {
+		return &ports[i]
 	}
 	return nil
+}
+
+// findPorts returns ports that the role is known to have.
+func (r *Role[C]) findPorts(names ...string) []corev1.ContainerPort {
+	ports := make([]corev1.ContainerPort, len(names))
+	for i, name := range names {
+		ports[i] = *r.findPort(name)
+	}
+	return ports
 }
 
 func (r *Role[C]) kind() *workload.Kind { return cmp.Or(r.Workload, workload.StatefulSet) }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/armature-go/armature/cluster/logging"
 	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/component"
@@ -23,7 +24,7 @@ type Cluster[T component.Owner, C Config] struct {
 	Owner           T
 	ServiceAccount  string
 	BehaviorVersion int32                  // see [Product].BehaviorVersion
-	Groups          map[string][]*Group[C] // by role, sorted by name; without Config and Image
+	Groups          map[string][]*Group[C] // by role, sorted by name; without Config, Image and Logs
 }
 
 // Group is one role group.
@@ -36,6 +37,7 @@ type Group[C Config] struct {
 
 	Config C // folded from the defaults, the role and the group
 	Image  Image
+	Logs   []logging.Settings // one for each of [Role].Logs
 }
 
 // String returns role/name.

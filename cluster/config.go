@@ -55,9 +55,6 @@ func (g *groupBuilder[T, C]) foldConfig() error {
 	}
 	common := config.Common()
 	g.group.Config, g.config, g.trace = config, *common.DeepCopy(), prefixTrace("config", trace)
-	if common.Logging != nil {
-		g.warnings["LoggingIgnored"] = g.findConfigField("logging") + " has no effect yet; change the product's log settings with configOverrides"
-	}
 	return errors.Join(g.foldAffinity(layers), g.validateConfig())
 }
 

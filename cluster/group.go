@@ -17,6 +17,7 @@ import (
 	"github.com/armature-go/armature/cluster/configfile"
 	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/pod"
+	"github.com/armature-go/armature/cluster/sidecar"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
@@ -41,6 +42,9 @@ type groupBuilder[T component.Owner, C Config] struct {
 	trace      merge.Trace               // of the workload
 	warnings   map[string]string         // about the workload, by reason
 
+	shipsLogs    bool // the pods have Vector and the log volume
+	logFiles     []configfile.File
+	sidecars     []sidecar.Sidecar
 	volumes      platformVolumes
 	deferredWait error
 }
@@ -54,7 +58,10 @@ func (b *builder[T, C]) buildGroup(role *Role[C], id groupID) (*componentBuilder
 	}
 	g.Suspend = b.isStopped(id.role)
 	g.addHooks(BeforeGroup, g.group)
-	for _, stage := range []func() error{g.foldConfig, g.setImage, g.derive, g.resolveVolumes, g.addFiles, g.addServices, g.addExtras, g.addWorkload, g.addMetricsService} {
+	for _, stage := range []func() error{
+		g.foldConfig, g.setImage, g.resolveLogs, g.derive, g.resolveVolumes, g.collectSidecars,
+		g.addFiles, g.addServices, g.addNetworkPolicy, g.addExtras, g.addWorkload, g.addMetricsService,
+	} {
 		if g.Err = stage(); g.Err != nil {
 			return g.componentBuilder, nil
 		}
@@ -77,6 +84,7 @@ func (g *groupBuilder[T, C]) derive() (err error) {
 		g.derived, err = g.product.Derive(g.cluster, g.group, g.facts)
 	}
 	if err == nil {
+		maps.Copy(g.warnings, g.derived.Warnings)
 		return nil
 	}
 	// A product that needs a fact always waits at admission, which must not hide a misspelling.
@@ -96,7 +104,7 @@ func (g *groupBuilder[T, C]) addFiles() error {
 		return err
 	}
 	files := map[string]configfile.File{}
-	for _, f := range g.derived.Files {
+	for _, f := range slices.Concat(g.derived.Files, g.logFiles) {
 		if _, twice := files[f.Path]; twice {
 			return errors.New("the product derives two files named " + f.Path)
 		}
@@ -168,12 +176,12 @@ func omitPlainItems(items []corev1.KeyToPath) []corev1.KeyToPath {
 
 func (g *groupBuilder[T, C]) addServices() error {
 	annotations := ptr.Deref(g.config.ServiceAnnotations, v1alpha1.ServiceAnnotations{})
-	headless := g.buildService(headlessSuffix, g.role.ServicePorts, annotations.Headless)
+	headless := g.buildService(headlessSuffix, g.role.findPorts(g.role.ServicePorts...), annotations.Headless)
 	headless.Spec.ClusterIP, headless.Spec.PublishNotReadyAddresses = corev1.ClusterIPNone, g.role.PublishNotReadyAddresses
 	if _, err := g.add(headless); err != nil || len(g.role.ServicePorts) == 0 {
 		return err
 	}
-	client := g.buildService("", g.role.ServicePorts, annotations.Client)
+	client := g.buildService("", g.clientPorts(), annotations.Client)
 	client.Labels = labels.Set{serviceSlotLabel: "client"}
 	class := cmp.Or(ptr.Deref(g.config.ListenerClass, ""), g.derived.ListenerClass)
 	if err := g.deferWait(platform.ExposeService(g.facts, client, g.findConfigField("listenerClass"), class)); err != nil {
@@ -187,23 +195,22 @@ func (g *groupBuilder[T, C]) addMetricsService() error {
 	if g.role.MetricsPort == "" {
 		return nil
 	}
-	annotations := labels.Set{"prometheus.io/scrape": "true", "prometheus.io/scheme": "http", "prometheus.io/port": strconv.Itoa(int(g.role.findPort(g.role.MetricsPort).ContainerPort))}
+	annotations := labels.Set{"prometheus.io/scrape": "true", "prometheus.io/scheme": cmp.Or(g.role.MetricsScheme, "http"), "prometheus.io/port": strconv.Itoa(int(g.role.findPort(g.role.MetricsPort).ContainerPort))}
 	if g.role.MetricsPath != "" {
 		annotations["prometheus.io/path"] = g.role.MetricsPath
 	}
 	maps.Copy(annotations, ptr.Deref(g.config.ServiceAnnotations, v1alpha1.ServiceAnnotations{}).Metrics)
-	service := g.buildService(metricsSuffix, []string{g.role.MetricsPort}, annotations)
+	service := g.buildService(metricsSuffix, g.role.findPorts(g.role.MetricsPort), annotations)
 	service.Labels = labels.Set{platform.MetricsServiceLabel: "true", "prometheus.io/scrape": "true"}
 	service.Spec.ClusterIP, service.Spec.Ports[0].Name = corev1.ClusterIPNone, "metrics"
 	_, err := g.add(service)
 	return err
 }
 
-func (g *groupBuilder[T, C]) buildService(suffix string, ports []string, annotations map[string]string) *corev1.Service {
+func (g *groupBuilder[T, C]) buildService(suffix string, ports []corev1.ContainerPort, annotations map[string]string) *corev1.Service {
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: g.objectName(g.id) + suffix, Annotations: annotations}, Spec: corev1.ServiceSpec{Selector: g.selector(g.id)}}
-	for _, name := range ports {
-		port := g.role.findPort(name)
-		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{Name: name, Protocol: port.Protocol, Port: port.ContainerPort, TargetPort: intstr.FromInt32(port.ContainerPort)})
+	for _, port := range ports {
+		service.Spec.Ports = append(service.Spec.Ports, corev1.ServicePort{Name: port.Name, Protocol: port.Protocol, Port: port.ContainerPort, TargetPort: intstr.FromInt32(port.ContainerPort)})
 	}
 	return service
 }

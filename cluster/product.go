@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -178,7 +179,7 @@ func (o *Operator[T, C]) pausedBy(owner T) string {
 
 func (o *Operator[T, C]) kinds() operator.Kinds {
 	kinds := o.product.Kinds
-	owns := []object.Object{&corev1.ConfigMap{}, &corev1.Service{}, &corev1.ServiceAccount{}, &corev1.PersistentVolumeClaim{}, &policyv1.PodDisruptionBudget{}}
+	owns := []object.Object{&corev1.ConfigMap{}, &corev1.Service{}, &corev1.ServiceAccount{}, &corev1.PersistentVolumeClaim{}, &policyv1.PodDisruptionBudget{}, &networkingv1.NetworkPolicy{}}
 	for _, k := range workload.Kinds() {
 		owns = append(owns, k.Build(workload.Spec{}))
 	}

@@ -154,8 +154,8 @@ func TestAmbiguousNames(t *testing.T) {
 func TestTraceNamesLayers(t *testing.T) {
 	var trace strings.Builder
 	for _, d := range (given{
-		role:  "config: {mode: role, logging: {containers: {c: {console: {level: WARN}}}}}, envOverrides: {Z: role}, cliOverrides: [a]",
-		group: "config: {logging: {containers: {c: {console: {}}}}}, configOverrides: {db.properties: {mode: group}}, " + podSpec("hostname: h"), spec: patchSet("minReadySeconds: 2"),
+		role:  "config: {mode: role, logging: {containers: {store: {console: {level: WARN}}}}}, envOverrides: {Z: role}, cliOverrides: [a]",
+		group: "config: {logging: {containers: {store: {console: {}}}}}, configOverrides: {db.properties: {mode: group}}, " + podSpec("hostname: h"), spec: patchSet("minReadySeconds: 2"),
 	}).declarations(t) {
 		for _, origin := range d.Layers {
 			fmt.Fprintln(&trace, merge.FormatPath(origin.Path), origin.Settings)
@@ -163,7 +163,7 @@ func TestTraceNamesLayers(t *testing.T) {
 	}
 	wantText(t, &trace,
 		"config.mode [{the product's defaults default} {spec.db.config role}]",
-		"config.logging.containers.c.console.level [{spec.db.config WARN}]",
+		"config.logging.containers.store.console.level [{spec.db.config WARN}]",
 		"db.properties.mode [{product role} {spec.db.roleGroups[a].configOverrides group}]",
 		"env.Z [{product z} {spec.db.envOverrides role}]",
 		"cli.args [{spec.db.cliOverrides a}]",

@@ -57,6 +57,9 @@ func (g *groupBuilder[T, C]) addWorkload() error {
 	if err != nil {
 		return toInvalidError(err)
 	}
+	if err := g.checkLogContainers(template); err != nil {
+		return err
+	}
 	followRenewal := g.prepareRenewal(template)
 	spec.Template = *template
 	built := g.role.kind().Build(spec)
@@ -187,6 +190,7 @@ func (g *groupBuilder[T, C]) buildTemplate(mainName string) (*corev1.PodTemplate
 	args, argsTrace := foldArgs(main.Args, g.overrides)
 	main.Env, main.Args, g.trace = env, args, slices.Concat(g.trace, trace, argsTrace)
 	template.Spec.Containers = append([]corev1.Container{*main}, template.Spec.Containers...)
+	err = cmp.Or(err, g.injectSidecars(template), g.mountLogs(template))
 	for _, containers := range [][]corev1.Container{template.Spec.InitContainers, template.Spec.Containers} {
 		for i := range containers {
 			if c := &containers[i]; c.Image == "" {

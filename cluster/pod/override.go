@@ -3,6 +3,7 @@ package pod
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -127,6 +128,9 @@ func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 	for _, name := range slices.Sorted(maps.Keys(containers)) {
 		c := containers[name]
 		at := []string{"spec", c.list, "[name=" + name + "]"}
+		if list := generated[name].list; list != "" && list != c.list {
+			return &merge.Error{Path: at, Problem: "the pod has a container of that name in " + list + "; change it there, or choose another name"}
+		}
 		if c.Image == "" {
 			return &merge.Error{Path: at, Problem: "it has no image; give it one, or name an existing container: " + strings.Join(slices.Sorted(maps.Keys(generated)), ", ")}
 		}
@@ -138,7 +142,7 @@ func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 			return &merge.Error{Path: append(at, "volumeMounts", "[mountPath="+mountPath+"]"), Problem: problem}
 		}
 	}
-	return Validate(result)
+	return cmp.Or(Validate(result), findPortCollision(result))
 }
 
 // checkMounts returns a mount that has no volume, hides a required one, or is required and missing.
@@ -204,6 +208,11 @@ func listContainers(t *corev1.PodTemplateSpec) []listedContainer {
 		all = append(all, listedContainer{&t.Spec.InitContainers[i], "initContainers"})
 	}
 	return all
+}
+
+// FindContainer returns the container or init container of that name; nil if there is none.
+func FindContainer(t *corev1.PodTemplateSpec, name string) *corev1.Container {
+	return containersByName(t)[name].Container
 }
 
 // containersByName returns the first container of each name.

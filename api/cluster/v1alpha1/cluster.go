@@ -10,6 +10,9 @@ type ClusterSpec struct {
 	// Pauses or stops the cluster.
 	ClusterOperation *ClusterOperation `json:"clusterOperation,omitempty"`
 
+	// Gives each role group a NetworkPolicy for incoming connections. By default there is none.
+	NetworkPolicy *NetworkPolicy `json:"networkPolicy,omitempty"`
+
 	// Strategic merge patches for generated objects, each with kind and metadata.name. They are
 	// applied last.
 	// +kubebuilder:validation:MaxItems=256

@@ -17,6 +17,9 @@ type Config struct { //nolint:recvcheck // values need Common, and the generated
 	// Affinity of the pods. It replaces the inherited one as a whole; {} removes that.
 	Affinity *runtime.RawExtension `json:"affinity,omitempty"`
 
+	// Images and resources of the operator's sidecars, by name.
+	Sidecars map[string]Sidecar `json:"sidecars,omitempty" merge:"deep"`
+
 	// How long a pod may take to end; 30s unless the product says otherwise.
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h))+$`
 	GracefulShutdownTimeout *string `json:"gracefulShutdownTimeout,omitempty"`
@@ -131,23 +134,11 @@ type ClaimRetention struct {
 	WhenScaled *string `json:"whenScaled,omitempty"`
 }
 
-// Logging has the log levels of containers. Operators do not apply it yet, and warn if it is set.
-type Logging struct {
-	Containers        map[string]ContainerLogging `json:"containers,omitempty" merge:"deep"`
-	EnableVectorAgent *bool                       `json:"enableVectorAgent,omitempty"`
-}
+// Sidecar has the settings of a sidecar. Fields that are left out keep the operator's defaults.
+type Sidecar struct {
+	// The whole reference of its image.
+	Image *string `json:"image,omitempty"`
 
-// ContainerLogging has the log levels of one container.
-type ContainerLogging struct {
-	// Levels by logger; ROOT is the root logger.
-	Loggers map[string]LogLevel `json:"loggers,omitempty" merge:"deep"`
-
-	Console *LogLevel `json:"console,omitempty" merge:"deep"`
-	File    *LogLevel `json:"file,omitempty" merge:"deep"`
-}
-
-// LogLevel is a threshold.
-type LogLevel struct {
-	// +kubebuilder:validation:Enum=FATAL;ERROR;WARN;INFO;DEBUG;TRACE
-	Level *string `json:"level,omitempty"`
+	CPU    *Range  `json:"cpu,omitempty" merge:"deep"`
+	Memory *Memory `json:"memory,omitempty" merge:"deep"`
 }

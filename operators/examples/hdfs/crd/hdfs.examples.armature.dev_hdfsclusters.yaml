@@ -72,37 +72,61 @@ spec:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    pattern:
+                                      type: string
+                                  type: object
+                                custom:
+                                  properties:
+                                    configMap:
+                                      type: string
+                                  required:
+                                  - configMap
                                   type: object
                                 file:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    maxBackups:
+                                      format: int32
+                                      type: integer
+                                    maxSize:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
                                   type: object
                                 loggers:
                                   additionalProperties:
                                     properties:
                                       level:
                                         enum:
-                                        - FATAL
-                                        - ERROR
-                                        - WARN
-                                        - INFO
-                                        - DEBUG
                                         - TRACE
+                                        - DEBUG
+                                        - INFO
+                                        - WARN
+                                        - ERROR
+                                        - FATAL
+                                        - "OFF"
+                                        - NONE
                                         type: string
                                     type: object
                                   type: object
@@ -235,6 +259,43 @@ spec:
                             additionalProperties:
                               type: string
                             type: object
+                        type: object
+                      sidecars:
+                        additionalProperties:
+                          properties:
+                            cpu:
+                              properties:
+                                max:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                min:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                            image:
+                              type: string
+                            memory:
+                              properties:
+                                limit:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                request:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                          type: object
                         type: object
                       updateStrategy:
                         properties:
@@ -385,37 +446,61 @@ spec:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          pattern:
+                                            type: string
+                                        type: object
+                                      custom:
+                                        properties:
+                                          configMap:
+                                            type: string
+                                        required:
+                                        - configMap
                                         type: object
                                       file:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          maxBackups:
+                                            format: int32
+                                            type: integer
+                                          maxSize:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                            x-kubernetes-int-or-string: true
                                         type: object
                                       loggers:
                                         additionalProperties:
                                           properties:
                                             level:
                                               enum:
-                                              - FATAL
-                                              - ERROR
-                                              - WARN
-                                              - INFO
-                                              - DEBUG
                                               - TRACE
+                                              - DEBUG
+                                              - INFO
+                                              - WARN
+                                              - ERROR
+                                              - FATAL
+                                              - "OFF"
+                                              - NONE
                                               type: string
                                           type: object
                                         type: object
@@ -548,6 +633,43 @@ spec:
                                   additionalProperties:
                                     type: string
                                   type: object
+                              type: object
+                            sidecars:
+                              additionalProperties:
+                                properties:
+                                  cpu:
+                                    properties:
+                                      max:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      min:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                  image:
+                                    type: string
+                                  memory:
+                                    properties:
+                                      limit:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      request:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                type: object
                               type: object
                             updateStrategy:
                               properties:
@@ -709,37 +831,61 @@ spec:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    pattern:
+                                      type: string
+                                  type: object
+                                custom:
+                                  properties:
+                                    configMap:
+                                      type: string
+                                  required:
+                                  - configMap
                                   type: object
                                 file:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    maxBackups:
+                                      format: int32
+                                      type: integer
+                                    maxSize:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
                                   type: object
                                 loggers:
                                   additionalProperties:
                                     properties:
                                       level:
                                         enum:
-                                        - FATAL
-                                        - ERROR
-                                        - WARN
-                                        - INFO
-                                        - DEBUG
                                         - TRACE
+                                        - DEBUG
+                                        - INFO
+                                        - WARN
+                                        - ERROR
+                                        - FATAL
+                                        - "OFF"
+                                        - NONE
                                         type: string
                                     type: object
                                   type: object
@@ -872,6 +1018,43 @@ spec:
                             additionalProperties:
                               type: string
                             type: object
+                        type: object
+                      sidecars:
+                        additionalProperties:
+                          properties:
+                            cpu:
+                              properties:
+                                max:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                min:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                            image:
+                              type: string
+                            memory:
+                              properties:
+                                limit:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                request:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                          type: object
                         type: object
                       updateStrategy:
                         properties:
@@ -1022,37 +1205,61 @@ spec:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          pattern:
+                                            type: string
+                                        type: object
+                                      custom:
+                                        properties:
+                                          configMap:
+                                            type: string
+                                        required:
+                                        - configMap
                                         type: object
                                       file:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          maxBackups:
+                                            format: int32
+                                            type: integer
+                                          maxSize:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                            x-kubernetes-int-or-string: true
                                         type: object
                                       loggers:
                                         additionalProperties:
                                           properties:
                                             level:
                                               enum:
-                                              - FATAL
-                                              - ERROR
-                                              - WARN
-                                              - INFO
-                                              - DEBUG
                                               - TRACE
+                                              - DEBUG
+                                              - INFO
+                                              - WARN
+                                              - ERROR
+                                              - FATAL
+                                              - "OFF"
+                                              - NONE
                                               type: string
                                           type: object
                                         type: object
@@ -1185,6 +1392,43 @@ spec:
                                   additionalProperties:
                                     type: string
                                   type: object
+                              type: object
+                            sidecars:
+                              additionalProperties:
+                                properties:
+                                  cpu:
+                                    properties:
+                                      max:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      min:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                  image:
+                                    type: string
+                                  memory:
+                                    properties:
+                                      limit:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      request:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                type: object
                               type: object
                             updateStrategy:
                               properties:
@@ -1319,37 +1563,61 @@ spec:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    pattern:
+                                      type: string
+                                  type: object
+                                custom:
+                                  properties:
+                                    configMap:
+                                      type: string
+                                  required:
+                                  - configMap
                                   type: object
                                 file:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    maxBackups:
+                                      format: int32
+                                      type: integer
+                                    maxSize:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
                                   type: object
                                 loggers:
                                   additionalProperties:
                                     properties:
                                       level:
                                         enum:
-                                        - FATAL
-                                        - ERROR
-                                        - WARN
-                                        - INFO
-                                        - DEBUG
                                         - TRACE
+                                        - DEBUG
+                                        - INFO
+                                        - WARN
+                                        - ERROR
+                                        - FATAL
+                                        - "OFF"
+                                        - NONE
                                         type: string
                                     type: object
                                   type: object
@@ -1482,6 +1750,43 @@ spec:
                             additionalProperties:
                               type: string
                             type: object
+                        type: object
+                      sidecars:
+                        additionalProperties:
+                          properties:
+                            cpu:
+                              properties:
+                                max:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                min:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                            image:
+                              type: string
+                            memory:
+                              properties:
+                                limit:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                request:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                          type: object
                         type: object
                       updateStrategy:
                         properties:
@@ -1632,37 +1937,61 @@ spec:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          pattern:
+                                            type: string
+                                        type: object
+                                      custom:
+                                        properties:
+                                          configMap:
+                                            type: string
+                                        required:
+                                        - configMap
                                         type: object
                                       file:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          maxBackups:
+                                            format: int32
+                                            type: integer
+                                          maxSize:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                            x-kubernetes-int-or-string: true
                                         type: object
                                       loggers:
                                         additionalProperties:
                                           properties:
                                             level:
                                               enum:
-                                              - FATAL
-                                              - ERROR
-                                              - WARN
-                                              - INFO
-                                              - DEBUG
                                               - TRACE
+                                              - DEBUG
+                                              - INFO
+                                              - WARN
+                                              - ERROR
+                                              - FATAL
+                                              - "OFF"
+                                              - NONE
                                               type: string
                                           type: object
                                         type: object
@@ -1796,6 +2125,43 @@ spec:
                                     type: string
                                   type: object
                               type: object
+                            sidecars:
+                              additionalProperties:
+                                properties:
+                                  cpu:
+                                    properties:
+                                      max:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      min:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                  image:
+                                    type: string
+                                  memory:
+                                    properties:
+                                      limit:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      request:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                type: object
+                              type: object
                             updateStrategy:
                               properties:
                                 rollingUpdate:
@@ -1895,6 +2261,137 @@ spec:
                     - message: 'role group names become part of object names and labels:
                         use at most 63 lower-case letters, digits and inner hyphens'
                       rule: self.all(k, size(k) <= 63 && k.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))
+                type: object
+              networkPolicy:
+                properties:
+                  clients:
+                    items:
+                      properties:
+                        cidr:
+                          type: string
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  trusted:
+                    items:
+                      properties:
+                        cidr:
+                          type: string
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               objectOverrides:
                 items:

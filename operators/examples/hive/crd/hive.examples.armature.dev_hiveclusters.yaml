@@ -106,37 +106,61 @@ spec:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    pattern:
+                                      type: string
+                                  type: object
+                                custom:
+                                  properties:
+                                    configMap:
+                                      type: string
+                                  required:
+                                  - configMap
                                   type: object
                                 file:
                                   properties:
                                     level:
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    maxBackups:
+                                      format: int32
+                                      type: integer
+                                    maxSize:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
                                   type: object
                                 loggers:
                                   additionalProperties:
                                     properties:
                                       level:
                                         enum:
-                                        - FATAL
-                                        - ERROR
-                                        - WARN
-                                        - INFO
-                                        - DEBUG
                                         - TRACE
+                                        - DEBUG
+                                        - INFO
+                                        - WARN
+                                        - ERROR
+                                        - FATAL
+                                        - "OFF"
+                                        - NONE
                                         type: string
                                     type: object
                                   type: object
@@ -269,6 +293,43 @@ spec:
                             additionalProperties:
                               type: string
                             type: object
+                        type: object
+                      sidecars:
+                        additionalProperties:
+                          properties:
+                            cpu:
+                              properties:
+                                max:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                min:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                            image:
+                              type: string
+                            memory:
+                              properties:
+                                limit:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                request:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                          type: object
                         type: object
                       updateStrategy:
                         properties:
@@ -419,37 +480,61 @@ spec:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          pattern:
+                                            type: string
+                                        type: object
+                                      custom:
+                                        properties:
+                                          configMap:
+                                            type: string
+                                        required:
+                                        - configMap
                                         type: object
                                       file:
                                         properties:
                                           level:
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          maxBackups:
+                                            format: int32
+                                            type: integer
+                                          maxSize:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                            x-kubernetes-int-or-string: true
                                         type: object
                                       loggers:
                                         additionalProperties:
                                           properties:
                                             level:
                                               enum:
-                                              - FATAL
-                                              - ERROR
-                                              - WARN
-                                              - INFO
-                                              - DEBUG
                                               - TRACE
+                                              - DEBUG
+                                              - INFO
+                                              - WARN
+                                              - ERROR
+                                              - FATAL
+                                              - "OFF"
+                                              - NONE
                                               type: string
                                           type: object
                                         type: object
@@ -583,6 +668,43 @@ spec:
                                     type: string
                                   type: object
                               type: object
+                            sidecars:
+                              additionalProperties:
+                                properties:
+                                  cpu:
+                                    properties:
+                                      max:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      min:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                  image:
+                                    type: string
+                                  memory:
+                                    properties:
+                                      limit:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      request:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                type: object
+                              type: object
                             updateStrategy:
                               properties:
                                 rollingUpdate:
@@ -682,6 +804,137 @@ spec:
                     - message: 'role group names become part of object names and labels:
                         use at most 63 lower-case letters, digits and inner hyphens'
                       rule: self.all(k, size(k) <= 63 && k.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))
+                type: object
+              networkPolicy:
+                properties:
+                  clients:
+                    items:
+                      properties:
+                        cidr:
+                          type: string
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  trusted:
+                    items:
+                      properties:
+                        cidr:
+                          type: string
+                        namespaceSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          properties:
+                            matchExpressions:
+                              items:
+                                properties:
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  values:
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               objectOverrides:
                 items:
