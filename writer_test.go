@@ -30,6 +30,8 @@ var writers = map[string]string{
 	"internal/shard":       "the leases of shards, for operator",
 	"internal/certificate": "the CA of the webhooks, and its caBundle",
 	"armaturetest":         "what a test needs before it starts: namespaces and definitions",
+
+	"armaturetest/producttest": "the roles of the operator under test, and its custom resource",
 }
 
 func TestOnlyWritersWrite(t *testing.T) {

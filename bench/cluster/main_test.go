@@ -38,8 +38,8 @@ func TestSmallestRun(t *testing.T) {
 	}
 	t.Attr("apiserver", r.Machine.Kubernetes)
 	for _, w := range r.Phases {
-		if w.Passes == 0 || w.Phase == phaseCreate && w.Requests.Writes < 21 {
-			t.Errorf("got %+v, want passes, and the creation of 21 objects", w)
+		if w.Passes == 0 || w.Phase == phaseCreate && w.Requests.Writes < 25 {
+			t.Errorf("got %+v, want passes, and the creation of 25 objects", w)
 		}
 	}
 	if !strings.Contains(string(readFile(t, doc)), "-clusters 1 -rounds 2") {

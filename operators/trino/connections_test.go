@@ -20,7 +20,7 @@ import (
 	databasev1 "github.com/armature-go/armature/api/database/v1alpha1"
 	s3v1 "github.com/armature-go/armature/api/s3/v1alpha1"
 	"github.com/armature-go/armature/armaturetest"
-	"github.com/armature-go/armature/operators/internal/producttest"
+	"github.com/armature-go/armature/armaturetest/producttest"
 	"github.com/armature-go/armature/operators/trino/v1alpha1"
 )
 

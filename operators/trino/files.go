@@ -1,7 +1,9 @@
 package trino
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"strings"
 
@@ -36,13 +38,12 @@ func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Deri
 		{Path: "config.properties", Values: deriveServerProperties(c, g)},
 		{Path: "jvm.config", Lines: deriveJVMOptions(g, version)},
 		{Path: "node.properties", Values: map[string]any{"node.environment": strings.ReplaceAll(c.Owner.Name, "-", "_"), "node.id": "${ENV:POD_NAME}"}},
-		{Path: "log.properties", Values: map[string]any{"io.trino": "INFO"}},
 	}}
 	if g.Role == workers { // the default refuses the request to shut down
 		derived.Files = append(derived.Files, configfile.File{Path: "access-control.properties", Values: map[string]any{"access-control.name": "allow-all"}})
 	}
 	addCertificate(c, g, &derived)
-	err := addCatalogs(c, facts, &derived)
+	err := errors.Join(addLogin(c, g, facts, &derived), addCatalogs(c, facts, &derived))
 	return derived, err
 }
 
@@ -69,6 +70,10 @@ func deriveServerProperties(c *trinoCluster, g *group) map[string]any {
 			values[key] = *value
 		}
 	}
+	if g.Role == coordinators && hasLogin(c) {
+		values["http-server.process-forwarded"] = true // newer versions refuse the headers of a proxy otherwise
+	}
+	maps.Copy(values, g.Logs[0].AirliftProperties())
 	return values
 }
 
@@ -79,6 +84,8 @@ func discoveryHost(c *trinoCluster, g *group) string {
 	case g.Role == coordinators: // its Service has no endpoint until it has announced itself
 		return "${ENV:POD_NAME}"
 	case hasTLS(c): // the certificates that nodes make for each other name the addresses of pods
+		return coordinator.HeadlessHost()
+	case hasLogin(c): // the client Service leads to the proxy
 		return coordinator.HeadlessHost()
 	default:
 		return coordinator.Host()

@@ -29,7 +29,11 @@ func (h *hooks) declare() []cluster.Hook[config] {
 }
 
 func (h *hooks) newCoordinatorClient() *Client {
-	return NewClient(coordinatorURL(h.cluster), serverName(h.cluster, h.cluster.Groups[coordinators][0]), h.authority)
+	address, g := coordinatorURL(h.cluster), h.cluster.Groups[coordinators][0]
+	if hasLogin(h.cluster) { // the operator has no token for the proxy
+		address = endpointOf(h.cluster, coordinators).url(g.HeadlessHost())
+	}
+	return NewClient(address, serverName(h.cluster, g), h.authority)
 }
 
 // checkWorkers asks the coordinator how many workers have joined it.

@@ -16,7 +16,9 @@ import (
 	clusterv1 "github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster"
 	"github.com/armature-go/armature/cluster/connection"
+	"github.com/armature-go/armature/cluster/logging"
 	"github.com/armature-go/armature/cluster/platform"
+	"github.com/armature-go/armature/cluster/sidecar"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/operator"
@@ -67,6 +69,11 @@ func declareRoles(c *trinoCluster, facts *resource.Facts) (cluster.Catalog[confi
 	catalog := cluster.Catalog[config]{
 		Roles:   []cluster.Role[config]{declareNodes(c, coordinators), declareWorkers(c)},
 		Secrets: []cluster.GeneratedSecret{{Name: internalSecretName(c), Values: []resource.Generator{resource.NewGenerator("data.secret", generateSharedSecret)}}},
+
+		VectorAggregator: &c.Owner.Spec.ClusterConfig.VectorAggregatorConfigMapName,
+	}
+	if hasLogin(c) {
+		catalog.Secrets = append(catalog.Secrets, declareCookieSecret(c))
 	}
 	if ptr.Deref(c.Owner.Spec.Coordinators.DiscoveryEnabled, true) {
 		catalog.Discovery = map[string]string{"TRINO": coordinatorURL(c)}
@@ -89,6 +96,8 @@ func declareNodes(c *trinoCluster, role string) cluster.Role[config] {
 	secret := &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: internalSecretName(c)}, Key: "secret"}
 	return cluster.Role[config]{
 		Name: role, ConfigDir: configDir, JVMArgumentsFile: "jvm.config", ServicePorts: []string{endpoint.scheme}, PublishNotReadyAddresses: true,
+		MetricsPort: endpoint.scheme, MetricsScheme: endpoint.scheme, // Trino exports its JMX beans itself
+		Logs: []logging.Producer{{Container: "trino", Framework: logging.Airlift}},
 		Container: corev1.Container{
 			Command: []string{"bash", "-c", startScript, "trino"},
 			Ports:   []corev1.ContainerPort{{Name: endpoint.scheme, ContainerPort: endpoint.port}},
@@ -111,6 +120,7 @@ func declareNodes(c *trinoCluster, role string) cluster.Role[config] {
 // left, and that ends the hook. SIGTERM would fail them.
 func declareWorkers(c *trinoCluster) cluster.Role[config] {
 	role := declareNodes(c, workers)
+	role.Internal = true
 	role.Container.Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{
 		Exec: curlLocal(endpointOf(c, workers), `/v1/info/state -X PUT -H 'X-Trino-User: `+user+`' -H 'Content-Type: application/json' -d '"SHUTTING_DOWN"' && sleep infinity`),
 	}}
@@ -143,8 +153,13 @@ func endpointOf(c *trinoCluster, role string) endpoint {
 
 func (e endpoint) url(host string) string { return fmt.Sprintf("%s://%s:%d", e.scheme, host, e.port) }
 
+// coordinatorURL returns the address for clients.
 func coordinatorURL(c *trinoCluster) string {
-	return endpointOf(c, coordinators).url(serverName(c, c.Groups[coordinators][0]))
+	e := endpointOf(c, coordinators)
+	if hasLogin(c) {
+		e.port = sidecar.OAuth2ProxyPort
+	}
+	return e.url(serverName(c, c.Groups[coordinators][0]))
 }
 
 // internalSecretName names the Secret by which the nodes know each other.

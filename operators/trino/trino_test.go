@@ -19,9 +19,8 @@ import (
 
 	"github.com/armature-go/armature/api/crd"
 	"github.com/armature-go/armature/armaturetest"
+	"github.com/armature-go/armature/armaturetest/producttest"
 	"github.com/armature-go/armature/cluster"
-	"github.com/armature-go/armature/object"
-	"github.com/armature-go/armature/operators/internal/producttest"
 	"github.com/armature-go/armature/operators/trino"
 	"github.com/armature-go/armature/operators/trino/v1alpha1"
 	"github.com/armature-go/armature/resource"
@@ -41,12 +40,8 @@ func renderSample(t *testing.T, spec string) string {
 	must(t, yaml.UnmarshalStrict([]byte(spec), &sample.Spec))
 	chain, key, err := cert.GenerateSelfSignedCertKey("sales", nil, nil)
 	must(t, err)
-	world := armaturetest.World{Scheme: armaturetest.Scheme(t, product.Options().Scheme...), Objects: []object.Object{
-		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tls"}, Data: map[string][]byte{"tls.crt": chain, "tls.key": key}},
-	}}
-	components, err := product.Components(sample, world.Facts(t))
-	must(t, err)
-	return world.Render(t, components...)
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "tls"}, Data: map[string][]byte{"tls.crt": chain, "tls.key": key}}
+	return producttest.Render(t, trino.Product(), sample, secret)
 }
 
 func TestSample(t *testing.T) { armaturetest.Golden(t, "testdata/sample.yaml", renderSample(t, "{}")) }
@@ -56,7 +51,7 @@ func TestEveryFieldHasAnEffect(t *testing.T) {
 	for spec, want := range map[string]map[string]int{
 		`image: {productVersion: "434"}`:                                 {"G1UsePreventiveGC": 3, "EnableDynamicAgentLoading": 0},
 		`image: {digest: "` + digest + `"}`:                              {"-dev@" + digest: 3},
-		`workers: {httpPort: 9090}`:                                      {"containerPort: 9090": 2, " port: 9090": 4, "localhost:9090": 4, "http.port=9090": 2, "svc:8080": 3},
+		`workers: {httpPort: 9090}`:                                      {"containerPort: 9090": 2, " port: 9090": 6, "localhost:9090": 4, "http.port=9090": 2, "svc:8080": 3},
 		`coordinators: {httpPort: 9090}`:                                 {"containerPort: 9090": 1, "svc:9090": 3},
 		`coordinators: {discoveryEnabled: false}`:                        {"TRINO:": 0},
 		`clusterConfig: {tlsSecretName: tls}`:                            {"8080": 0, "containerPort: 8443": 3, "secretName: tls": 3},

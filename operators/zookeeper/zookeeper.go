@@ -12,6 +12,7 @@ import (
 	clusterv1 "github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster"
 	"github.com/armature-go/armature/cluster/configfile"
+	"github.com/armature-go/armature/cluster/logging"
 	"github.com/armature-go/armature/operators/zookeeper/v1alpha1"
 	"github.com/armature-go/armature/resource"
 )
@@ -54,7 +55,8 @@ func declareRoles(c *ensemble, _ *resource.Facts) (cluster.Catalog[config], erro
 		hosts = append(hosts, g.PodHosts()...)
 	}
 	return cluster.Catalog[config]{
-		Discovery: map[string]string{"ZOOKEEPER": strings.Join(hosts, ":2181,") + ":2181"},
+		VectorAggregator: &c.Owner.Spec.ClusterConfig.VectorAggregatorConfigMapName,
+		Discovery:        map[string]string{"ZOOKEEPER": strings.Join(hosts, ":2181,") + ":2181"},
 		Roles: []cluster.Role[config]{{
 			Name: servers,
 			Container: corev1.Container{
@@ -65,6 +67,7 @@ func declareRoles(c *ensemble, _ *resource.Facts) (cluster.Catalog[config], erro
 				},
 			},
 			ServicePorts: []string{"client"}, PublishNotReadyAddresses: true, JVMArgumentsFile: "jvm.config",
+			Logs:        []logging.Producer{{Container: "zookeeper", Framework: logging.Logback}},
 			DataVolumes: []cluster.DataVolume{{MountPath: "/kubedoop/data"}},
 			Defaults: &config{
 				Affinity:  cluster.SpreadOverNodes(c.Owner.Name, servers),
@@ -84,7 +87,7 @@ func deriveFiles(_ *ensemble, g *cluster.Group[config], _ *resource.Facts) (clus
 	}
 	jvm := []string{ // a pod comes back with another address, so its peers retry soon and cache no names
 		"-Djava.security.properties=security.properties", "-Dzookeeper.cnxTimeout=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
-		"-XX:+ExitOnOutOfMemoryError",
+		"-XX:+ExitOnOutOfMemoryError", "-Dlogback.configurationFile=logback.xml",
 	}
 	if heap, limited := g.HeapMiB(0.6); limited {
 		jvm = append(jvm, fmt.Sprintf("-Xmx%dm", heap))

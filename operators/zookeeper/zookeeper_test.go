@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/armaturetest"
+	"github.com/armature-go/armature/armaturetest/producttest"
 	"github.com/armature-go/armature/cluster"
-	"github.com/armature-go/armature/operators/internal/producttest"
 	"github.com/armature-go/armature/operators/zookeeper"
 	"github.com/armature-go/armature/operators/zookeeper/v1alpha1"
 )
@@ -30,12 +30,8 @@ func ExampleProduct() {
 }
 
 func TestSample(t *testing.T) {
-	world := armaturetest.World{Scheme: armaturetest.Scheme(t, v1alpha1.AddToScheme)}
-	components, err := product.Components(producttest.ReadFile[*v1alpha1.ZookeeperCluster](t, "sample.yaml", "data"), world.Facts(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-	armaturetest.Golden(t, "testdata/sample.yaml", world.Render(t, components...))
+	zk := producttest.ReadFile[*v1alpha1.ZookeeperCluster](t, "sample.yaml", "data")
+	armaturetest.Golden(t, "testdata/sample.yaml", producttest.Render(t, zookeeper.Product(), zk))
 }
 
 func TestMembersCannotChange(t *testing.T) {

@@ -45,7 +45,7 @@ data:
     -XX:+EnableDynamicAgentLoading
     -Xmx1536m
   log.properties: |
-    io.trino=INFO
+    =INFO
   node.properties: |
     node.environment=sales
     node.id=${ENV:POD_NAME}
@@ -249,6 +249,38 @@ spec:
       - emptyDir: {}
         name: tmp
 ---
+# component coordinators.default
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    prometheus.io/port: "8080"
+    prometheus.io/scheme: http
+    prometheus.io/scrape: "true"
+  labels:
+    app.kubernetes.io/component: coordinators
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/managed-by: armature
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: default
+    app.kubernetes.io/version: "476"
+    metrics.kubedoop.dev/service: "true"
+    prometheus.io/scrape: "true"
+  name: sales-coordinators-default-metrics
+  namespace: data
+spec:
+  clusterIP: None
+  ports:
+  - name: metrics
+    port: 8080
+    protocol: TCP
+    targetPort: 8080
+  selector:
+    app.kubernetes.io/component: coordinators
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: default
+---
 # component coordinators_role
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -295,7 +327,7 @@ data:
     -XX:+EnableDynamicAgentLoading
     -Xmx1536m
   log.properties: |
-    io.trino=INFO
+    =INFO
   node.properties: |
     node.environment=sales
     node.id=${ENV:POD_NAME}
@@ -510,6 +542,38 @@ spec:
       - emptyDir: {}
         name: tmp
 ---
+# component workers.default
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    prometheus.io/port: "8080"
+    prometheus.io/scheme: http
+    prometheus.io/scrape: "true"
+  labels:
+    app.kubernetes.io/component: workers
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/managed-by: armature
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: default
+    app.kubernetes.io/version: "476"
+    metrics.kubedoop.dev/service: "true"
+    prometheus.io/scrape: "true"
+  name: sales-workers-default-metrics
+  namespace: data
+spec:
+  clusterIP: None
+  ports:
+  - name: metrics
+    port: 8080
+    protocol: TCP
+    targetPort: 8080
+  selector:
+    app.kubernetes.io/component: workers
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: default
+---
 # component workers.large
 apiVersion: v1
 data:
@@ -536,7 +600,7 @@ data:
     -XX:+EnableDynamicAgentLoading
     -Xmx2304m
   log.properties: |
-    io.trino=INFO
+    =INFO
   node.properties: |
     node.environment=sales
     node.id=${ENV:POD_NAME}
@@ -750,6 +814,38 @@ spec:
               name: sales-workers-large
       - emptyDir: {}
         name: tmp
+---
+# component workers.large
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    prometheus.io/port: "8080"
+    prometheus.io/scheme: http
+    prometheus.io/scrape: "true"
+  labels:
+    app.kubernetes.io/component: workers
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/managed-by: armature
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: large
+    app.kubernetes.io/version: "476"
+    metrics.kubedoop.dev/service: "true"
+    prometheus.io/scrape: "true"
+  name: sales-workers-large-metrics
+  namespace: data
+spec:
+  clusterIP: None
+  ports:
+  - name: metrics
+    port: 8080
+    protocol: TCP
+    targetPort: 8080
+  selector:
+    app.kubernetes.io/component: workers
+    app.kubernetes.io/instance: sales
+    app.kubernetes.io/name: trino
+    app.kubernetes.io/role-group: large
 ---
 # component workers_role
 apiVersion: policy/v1

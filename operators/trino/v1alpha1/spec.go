@@ -30,6 +30,14 @@ type TrinoClusterSpec struct {
 // ClusterConfig has the settings that all nodes share.
 // +kubebuilder:validation:AtMostOneOf=tlsSecretName;tlsSecretClass
 type ClusterConfig struct {
+	// Puts oauth2-proxy in front of the coordinator, on port 4180. Set networkPolicy too, or other
+	// pods still reach Trino's own port.
+	Login *Login `json:"login,omitempty"`
+
+	// Name of a ConfigMap with the ADDRESS of the Vector aggregator and, for TLS, its ca.crt.
+	// +kubebuilder:validation:MaxLength=253
+	VectorAggregatorConfigMapName string `json:"vectorAggregatorConfigMapName,omitempty"`
+
 	// Name of a Secret with tls.crt, tls.key and, unless the issuer is public, ca.crt. With it all
 	// nodes serve only HTTPS. The certificate must be valid for the host in the discovery ConfigMap.
 	// +kubebuilder:validation:MaxLength=253

@@ -66,6 +66,15 @@ spec:
                 format: int32
                 minimum: 1
                 type: integer
+              clusterConfig:
+                description: ClusterConfig has the settings that all servers share.
+                properties:
+                  vectorAggregatorConfigMapName:
+                    description: Name of a ConfigMap with the ADDRESS of the Vector
+                      aggregator and, for TLS, its ca.crt.
+                    maxLength: 253
+                    type: string
+                type: object
               clusterOperation:
                 description: Pauses or stops the cluster.
                 properties:
@@ -114,6 +123,229 @@ spec:
                     and digest'
                   rule: '!has(self.custom) || !(has(self.repo) || has(self.kubedoopVersion)
                     || has(self.digest))'
+              networkPolicy:
+                description: Gives each role group a NetworkPolicy for incoming connections.
+                  By default there is none.
+                properties:
+                  clients:
+                    description: Who reaches the ports of the client Services; by
+                      default all pods in the namespace.
+                    items:
+                      description: NetworkPeer selects pods as a NetworkPolicy does,
+                        or addresses.
+                      properties:
+                        cidr:
+                          description: A range of addresses, such as 192.0.2.0/24.
+                          type: string
+                        namespaceSelector:
+                          description: By default the namespace of the cluster.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: By default all pods.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  trusted:
+                    description: 'Who reaches all ports: Prometheus, and the operator
+                      if it checks the health of the product.'
+                    items:
+                      description: NetworkPeer selects pods as a NetworkPolicy does,
+                        or addresses.
+                      properties:
+                        cidr:
+                          description: A range of addresses, such as 192.0.2.0/24.
+                          type: string
+                        namespaceSelector:
+                          description: By default the namespace of the cluster.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: By default all pods.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either cidr or selectors
+                        rule: has(self.cidr) != (has(self.namespaceSelector) || has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               objectOverrides:
                 description: |-
                   Strategic merge patches for generated objects, each with kind and metadata.name. They are
@@ -166,60 +398,104 @@ spec:
                         pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                         type: string
                       logging:
-                        description: Logging has the log levels of containers. Operators
-                          do not apply it yet, and warn if it is set.
+                        description: Logging says what containers log, and where to.
                         properties:
                           containers:
                             additionalProperties:
-                              description: ContainerLogging has the log levels of
+                              description: ContainerLogging has the log settings of
                                 one container.
                               properties:
                                 console:
-                                  description: LogLevel is a threshold.
+                                  description: ConsoleLogging describes what kubectl
+                                    logs shows.
                                   properties:
                                     level:
+                                      description: NONE is the same as OFF, which
+                                        needs quotes in YAML.
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
+                                      type: string
+                                    pattern:
+                                      description: Layout of a line, in the syntax
+                                        of the product's logging library.
                                       type: string
                                   type: object
+                                custom:
+                                  description: CustomLogging replaces the generated
+                                    configuration file of the logging library.
+                                  properties:
+                                    configMap:
+                                      description: Name of a ConfigMap that has the
+                                        file under its name, such as logback.xml.
+                                      type: string
+                                  required:
+                                  - configMap
+                                  type: object
                                 file:
-                                  description: LogLevel is a threshold.
+                                  description: FileLogging describes the log file,
+                                    which exists only with the Vector agent.
                                   properties:
                                     level:
+                                      description: NONE is the same as OFF, which
+                                        needs quotes in YAML.
                                       enum:
-                                      - FATAL
-                                      - ERROR
-                                      - WARN
-                                      - INFO
-                                      - DEBUG
                                       - TRACE
+                                      - DEBUG
+                                      - INFO
+                                      - WARN
+                                      - ERROR
+                                      - FATAL
+                                      - "OFF"
+                                      - NONE
                                       type: string
+                                    maxBackups:
+                                      description: Number of rotated files to keep,
+                                        from 1 to 20; 1 by default.
+                                      format: int32
+                                      type: integer
+                                    maxSize:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      description: Size at which the file is rotated,
+                                        from 1Ki to 1Gi; 5Mi by default.
+                                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                      x-kubernetes-int-or-string: true
                                   type: object
                                 loggers:
                                   additionalProperties:
                                     description: LogLevel is a threshold.
                                     properties:
                                       level:
+                                        description: NONE is the same as OFF, which
+                                          needs quotes in YAML.
                                         enum:
-                                        - FATAL
-                                        - ERROR
-                                        - WARN
-                                        - INFO
-                                        - DEBUG
                                         - TRACE
+                                        - DEBUG
+                                        - INFO
+                                        - WARN
+                                        - ERROR
+                                        - FATAL
+                                        - "OFF"
+                                        - NONE
                                         type: string
                                     type: object
-                                  description: Levels by logger; ROOT is the root
-                                    logger.
+                                  description: Levels by logger. ROOT is the root
+                                    logger, by default at INFO.
                                   type: object
                               type: object
+                            description: Settings by the name of the container.
                             type: object
                           enableVectorAgent:
+                            description: Whether containers also log to files, which
+                              a Vector sidecar sends to the aggregator.
                             type: boolean
                         type: object
                       minReadySeconds:
@@ -373,6 +649,51 @@ spec:
                             additionalProperties:
                               type: string
                             type: object
+                        type: object
+                      sidecars:
+                        additionalProperties:
+                          description: Sidecar has the settings of a sidecar. Fields
+                            that are left out keep the operator's defaults.
+                          properties:
+                            cpu:
+                              description: Range is a request and a limit.
+                              properties:
+                                max:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                min:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                            image:
+                              description: The whole reference of its image.
+                              type: string
+                            memory:
+                              description: Memory is a limit and a request.
+                              properties:
+                                limit:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                                request:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  description: By default the limit.
+                                  pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                  x-kubernetes-int-or-string: true
+                              type: object
+                          type: object
+                        description: Images and resources of the operator's sidecars,
+                          by name.
                         type: object
                       updateStrategy:
                         description: UpdateStrategy says how pods are replaced.
@@ -557,60 +878,107 @@ spec:
                               pattern: ^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$
                               type: string
                             logging:
-                              description: Logging has the log levels of containers.
-                                Operators do not apply it yet, and warn if it is set.
+                              description: Logging says what containers log, and where
+                                to.
                               properties:
                                 containers:
                                   additionalProperties:
-                                    description: ContainerLogging has the log levels
+                                    description: ContainerLogging has the log settings
                                       of one container.
                                     properties:
                                       console:
-                                        description: LogLevel is a threshold.
+                                        description: ConsoleLogging describes what
+                                          kubectl logs shows.
                                         properties:
                                           level:
+                                            description: NONE is the same as OFF,
+                                              which needs quotes in YAML.
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
+                                            type: string
+                                          pattern:
+                                            description: Layout of a line, in the
+                                              syntax of the product's logging library.
                                             type: string
                                         type: object
+                                      custom:
+                                        description: CustomLogging replaces the generated
+                                          configuration file of the logging library.
+                                        properties:
+                                          configMap:
+                                            description: Name of a ConfigMap that
+                                              has the file under its name, such as
+                                              logback.xml.
+                                            type: string
+                                        required:
+                                        - configMap
+                                        type: object
                                       file:
-                                        description: LogLevel is a threshold.
+                                        description: FileLogging describes the log
+                                          file, which exists only with the Vector
+                                          agent.
                                         properties:
                                           level:
+                                            description: NONE is the same as OFF,
+                                              which needs quotes in YAML.
                                             enum:
-                                            - FATAL
-                                            - ERROR
-                                            - WARN
-                                            - INFO
-                                            - DEBUG
                                             - TRACE
+                                            - DEBUG
+                                            - INFO
+                                            - WARN
+                                            - ERROR
+                                            - FATAL
+                                            - "OFF"
+                                            - NONE
                                             type: string
+                                          maxBackups:
+                                            description: Number of rotated files to
+                                              keep, from 1 to 20; 1 by default.
+                                            format: int32
+                                            type: integer
+                                          maxSize:
+                                            anyOf:
+                                            - type: integer
+                                            - type: string
+                                            description: Size at which the file is
+                                              rotated, from 1Ki to 1Gi; 5Mi by default.
+                                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                            x-kubernetes-int-or-string: true
                                         type: object
                                       loggers:
                                         additionalProperties:
                                           description: LogLevel is a threshold.
                                           properties:
                                             level:
+                                              description: NONE is the same as OFF,
+                                                which needs quotes in YAML.
                                               enum:
-                                              - FATAL
-                                              - ERROR
-                                              - WARN
-                                              - INFO
-                                              - DEBUG
                                               - TRACE
+                                              - DEBUG
+                                              - INFO
+                                              - WARN
+                                              - ERROR
+                                              - FATAL
+                                              - "OFF"
+                                              - NONE
                                               type: string
                                           type: object
-                                        description: Levels by logger; ROOT is the
-                                          root logger.
+                                        description: Levels by logger. ROOT is the
+                                          root logger, by default at INFO.
                                         type: object
                                     type: object
+                                  description: Settings by the name of the container.
                                   type: object
                                 enableVectorAgent:
+                                  description: Whether containers also log to files,
+                                    which a Vector sidecar sends to the aggregator.
                                   type: boolean
                               type: object
                             minReadySeconds:
@@ -767,6 +1135,51 @@ spec:
                                   additionalProperties:
                                     type: string
                                   type: object
+                              type: object
+                            sidecars:
+                              additionalProperties:
+                                description: Sidecar has the settings of a sidecar.
+                                  Fields that are left out keep the operator's defaults.
+                                properties:
+                                  cpu:
+                                    description: Range is a request and a limit.
+                                    properties:
+                                      max:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      min:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                  image:
+                                    description: The whole reference of its image.
+                                    type: string
+                                  memory:
+                                    description: Memory is a limit and a request.
+                                    properties:
+                                      limit:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                      request:
+                                        anyOf:
+                                        - type: integer
+                                        - type: string
+                                        description: By default the limit.
+                                        pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                        x-kubernetes-int-or-string: true
+                                    type: object
+                                type: object
+                              description: Images and resources of the operator's
+                                sidecars, by name.
                               type: object
                             updateStrategy:
                               description: UpdateStrategy says how pods are replaced.

@@ -19,7 +19,16 @@ data:
     -Dzookeeper.cnxTimeout=1000
     -Dzookeeper.fastleader.maxNotificationInterval=1000
     -XX:+ExitOnOutOfMemoryError
+    -Dlogback.configurationFile=logback.xml
     -Xmx307m
+  logback.xml: |
+    <configuration>
+      <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
+        <filter class="ch.qos.logback.classic.filter.ThresholdFilter"><level>TRACE</level></filter>
+        <encoder><charset>UTF-8</charset><pattern>%d{yyyy-MM-dd HH:mm:ss} %-5level %logger{36} - %msg%n</pattern></encoder>
+      </appender>
+      <root level="INFO"><appender-ref ref="STDOUT"/></root>
+    </configuration>
   security.properties: |
     networkaddress.cache.negative.ttl=0
     networkaddress.cache.ttl=0

@@ -62,8 +62,18 @@ type ZookeeperClusterList struct {
 type ZookeeperClusterSpec struct {
 	clusterv1.ClusterSpec `json:",inline"`
 
+	// +optional
+	ClusterConfig ClusterConfig `json:"clusterConfig,omitzero"`
+
 	// The members. They are one role group, so that only one of them restarts at a time.
 	// +kubebuilder:validation:XValidation:rule="has(self.roleGroups) && size(self.roleGroups) == 1 && self.roleGroups.all(g, has(self.roleGroups[g].replicas) && self.roleGroups[g].replicas in [1, 3, 5, 7, 9])",message="an ensemble is one role group with 1, 3, 5, 7 or 9 replicas"
 	// +kubebuilder:validation:XValidation:rule="self.roleGroups.all(g, g in oldSelf.roleGroups && self.roleGroups[g].replicas == oldSelf.roleGroups[g].replicas)",message="the members of an ensemble cannot change: new servers could outvote those that have the data"
 	Servers clusterv1.Role `json:"servers"`
+}
+
+// ClusterConfig has the settings that all servers share.
+type ClusterConfig struct {
+	// Name of a ConfigMap with the ADDRESS of the Vector aggregator and, for TLS, its ca.crt.
+	// +kubebuilder:validation:MaxLength=253
+	VectorAggregatorConfigMapName string `json:"vectorAggregatorConfigMapName,omitempty"`
 }
