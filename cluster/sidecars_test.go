@@ -93,11 +93,13 @@ func TestSidecarsAndLogs(t *testing.T) {
 			derived: func(d *Derived) { d.Files = []configfile.File{{Path: sidecar.VectorFile, Text: "a: b"}} },
 		}.withLogs(), wants{inFiles + `.vector\.yaml`: "a: b", inVector + ".name": "vector"}},
 		{
-			"two mounts of one volume", given{catalog: declareSidecars("{container: {name: s, volumeMounts: [{name: tmp, mountPath: /a}, {name: tmp, mountPath: /b}]}}")},
+			"two mounts of one volume",
+			given{catalog: declareSidecars("{container: {name: s, volumeMounts: [{name: tmp, mountPath: /a}, {name: tmp, mountPath: /b}]}}")},
 			wants{inPod + ".initContainers[0].volumeMounts[*].mountPath": "/a /b"},
 		},
 		{
-			"clients reach only client ports", given{spec: "networkPolicy: {clients: [{cidr: '::/0'}]}"},
+			"clients reach only client ports",
+			given{spec: "networkPolicy: {clients: [{cidr: '::/0'}]}"},
 			wants{"NetworkPolicy/c-db-a .spec.ingress[1]": "{from: [{ipBlock: {cidr: '::/0'}}], ports: [{port: 5000, protocol: TCP}]}", "NetworkPolicy/c-web-b ..cidr": ""},
 		},
 		{"an internal role", given{spec: "networkPolicy: {}", catalog: func(c *storeCatalog) { c.Roles[0].Internal = true }}, wants{"NetworkPolicy/c-db-a ..ports": ""}},

@@ -31,7 +31,8 @@ var frameworks = map[Framework]struct {
 	Logback: {"logback.xml", ".log4j.xml", "%d{yyyy-MM-dd HH:mm:ss} %-5level %logger{36} - %msg%n", map[Level]Level{Fatal: Error}, renderLogback},
 	Python: {
 		"log_config.py", ".py.json", "%(asctime)s [%(levelname)s] %(name)s: %(message)s",
-		map[Level]Level{Trace: Debug, Warn: "WARNING", Fatal: "CRITICAL", Off: "CRITICAL + 1"}, renderPython,
+		map[Level]Level{Trace: Debug, Warn: "WARNING", Fatal: "CRITICAL", Off: "CRITICAL + 1"},
+		renderPython,
 	},
 	Airlift: {"log.properties", ".airlift.json", "", map[Level]Level{Fatal: Error}, renderAirlift},
 }
