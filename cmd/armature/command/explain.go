@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/armature-go/armature/cmd/armature/application"
 	"github.com/armature-go/armature/cmd/armature/explain"
+	"github.com/armature-go/armature/compose"
 	"github.com/armature-go/armature/internal/cli"
 	"github.com/armature-go/armature/schema"
 	"github.com/armature-go/armature/schema/crd"
@@ -50,7 +52,7 @@ several groups have a kind of this name.`,
 			if problems.Failed() {
 				return errors.New(countText(problems.Errors(), "problem"))
 			}
-			text, known, err := explainComponent(cmd.Context(), set, args[0])
+			text, known, err := explainComponent(cmd.Context(), set, apiVersion, args[0])
 			if known && err == nil {
 				_, err = fmt.Fprint(cmd.OutOrStdout(), text)
 			}
@@ -82,19 +84,30 @@ several groups have a kind of this name.`,
 	return cmd
 }
 
-// explainComponent returns a page about a component type, and whether there is one of this name.
-func explainComponent(ctx context.Context, set *crd.Set, what string) (text string, known bool, err error) {
+// typesBeforeKinds win over a kind of the same name, as they did in the first release. Other types
+// give way, so that a new one does not change what a command line means.
+var typesBeforeKinds = []string{"manifests", "passthrough", "postgresql"}
+
+// explainComponent returns a page about a type of components, traits or entries, and whether the
+// argument names one.
+func explainComponent(ctx context.Context, set *crd.Set, apiVersion, what string) (text string, known bool, err error) {
 	path, err := schema.ParsePath(what)
 	if err != nil || len(path) == 0 {
 		return "", false, nil //nolint:nilerr // whoever looks for a kind says so
 	}
-	about, problem := application.Registry().Component(path[0].Key)
-	if problem != nil {
+	name, registry := path[0].Key, application.Registry()
+	types := slices.Concat(registry.Components(), registry.Traits(), registry.Entries())
+	i := slices.IndexFunc(types, func(about compose.About) bool { return about.Type == name })
+	_, _, notFound := explain.Find(set, apiVersion, what)
+	if isKind := notFound == nil; i < 0 || isKind && !slices.Contains(typesBeforeKinds, name) {
 		return "", false, nil
 	}
-	text, problem = explain.Component(ctx, about, application.Kind(about.Type), set, path[1:])
+	text, problem := explain.Component(ctx, types[i], application.Kind(name), set, path[1:])
 	if problem != nil {
 		return "", true, fmt.Errorf("%s; %s", problem.Message, problem.Hint)
+	}
+	if i >= len(registry.Components()) {
+		text = strings.TrimPrefix(text, "component ")
 	}
 	return text, true, nil
 }
