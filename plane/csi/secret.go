@@ -109,8 +109,12 @@ func encodePKCS12(from Files, password string) (Files, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading ca.crt: %w", err)
 	}
+	var entries []pkcs12.TrustStoreEntry
+	for i, authority := range authorities { // Java keeps one entry of each name, and successive authorities share their subject
+		entries = append(entries, pkcs12.TrustStoreEntry{Cert: authority, FriendlyName: fmt.Sprint("ca-", i)})
+	}
 	files := Files{}
-	if files["truststore.p12"], err = pkcs12.Modern2023.EncodeTrustStore(authorities, password); err != nil || from["tls.key"] == nil {
+	if files["truststore.p12"], err = pkcs12.Modern2023.EncodeTrustStoreEntries(entries, password); err != nil || from["tls.key"] == nil {
 		return files, err
 	}
 	pair, keyErr := tls.X509KeyPair(from["tls.crt"], from["tls.key"])
