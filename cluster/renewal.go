@@ -124,7 +124,7 @@ func (c expiryCheck) Converge(_ context.Context, env component.DriverEnv) (outco
 }
 
 // renewal starts a rolling update when a pod has used two thirds of its time. That is before the
-// platform's restarter would evict it, so the two never restart the same pod.
+// platform's restarter would evict it, so a restarter finds nothing left to do.
 type renewal struct {
 	nothingToRemove
 

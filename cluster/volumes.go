@@ -47,7 +47,10 @@ func (g *groupBuilder[T, C]) resolveVolumes() error {
 		}
 		errs = append(errs, err)
 	}
-	return g.deferWait(errors.Join(errs...))
+	if err = errors.Join(errs...); g.Suspend && condition.IsWait(err) { // a stop needs no volume
+		return nil
+	}
+	return g.deferWait(err)
 }
 
 // deferWait keeps a wait until all stages have run, so that it hides no mistake at admission. It returns other errors.

@@ -48,9 +48,9 @@ func TestPlatformVolumes(t *testing.T) {
 	const claim = inPod + `.volumes[?(@.name=="v")].ephemeral.volumeClaimTemplate`
 	runRows(t, []row{
 		{"certificate", withVolumes(secretVolume("class: auto, format: tls-p12, password: p, jitterFactor: 0.5, scope: {pod: true, node: true, services: [s], listenerVolumes: [l]}")+
-			", listeners: [{name: l, class: external-stable, stable: true}]", "config: {certificateLifetime: 10h}"), wants{
+			", listeners: [{name: l, class: external-stable, stable: true}]", "config: {certificateLifetime: 8760h}"), wants{
 			claim + ".metadata.annotations": strings.ReplaceAll(`{@class: auto, @format: tls-p12, @tlsPKCS12Password: p, @scope: "node,pod,service=s,listener-volume=l",
-  @autoTlsCertLifetime: 10h0m0s, @autoTlsCertRestartBuffer: 1h0m0s, @autoTlsCertJitterFactor: "0.5"}`, "@", "secrets.kubedoop.dev/"),
+  @autoTlsCertLifetime: 8760h0m0s, @autoTlsCertRestartBuffer: 1h0m0s, @autoTlsCertJitterFactor: "0.5"}`, "@", "secrets.kubedoop.dev/"),
 			claim + ".spec.storageClassName":                             "secrets.kubedoop.dev",
 			inMain + `.volumeMounts[?(@.name=="l")]`:                     "{name: l, mountPath: /kubedoop/listener/l, readOnly: true}",
 			inSet + ".spec.volumeClaimTemplates[1].metadata.annotations": "{listeners.kubedoop.dev/class: external-stable}",
@@ -91,6 +91,13 @@ func TestBadVolumesFailOnlyTheirGroup(t *testing.T) {
 		wants{inSet + ".kind": "absent", "Deployment/c-web-b .metadata.name": "c-web-b"}.check(t, sim)
 	}
 	armaturetest.Golden(t, "testdata/volumes.txt", out.String())
+}
+
+func TestMissingSecretHoldsBackNoStop(t *testing.T) {
+	sim := withVolumes(secretVolume("class: search"), "replicas: 1").simulate(t)
+	sim.Remove("Secret/s")
+	changeTo(sim, given{group: "replicas: 1", spec: "clusterOperation: {stopped: true}"})
+	wants{inSet + ".spec.replicas": "0"}.check(t, sim)
 }
 
 func TestChangedSecretReplacesThePods(t *testing.T) {

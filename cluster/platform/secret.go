@@ -41,7 +41,7 @@ type SecretVolume struct {
 	Password string
 
 	Lifetime      time.Duration // of a certificate, unless config has one; 0 leaves it to the driver
-	RestartBuffer time.Duration // how long before the end the pod counts as expired; 0 means a tenth of Lifetime
+	RestartBuffer time.Duration // how long before the end the pod counts as expired; 0 means a tenth of Lifetime, at most an hour
 	JitterFactor  float64       // share by which the driver may shorten Lifetime; 0 leaves it to the driver
 
 	KerberosServices []string          // required for Kerberos, as in HTTP
@@ -69,7 +69,7 @@ func (v SecretVolume) Claim() (corev1.PersistentVolumeClaim, error) {
 	if v.Lifetime > 0 {
 		parameters["autoTlsCertLifetime"] = v.Lifetime.String()
 	}
-	if buffer := cmp.Or(v.RestartBuffer, v.Lifetime/10); buffer > 0 { // the driver's default is hours, and refuses shorter lifetimes
+	if buffer := cmp.Or(v.RestartBuffer, min(v.Lifetime/10, time.Hour)); buffer > 0 { // the driver's default is hours, and refuses shorter lifetimes
 		parameters["autoTlsCertRestartBuffer"] = buffer.String()
 	}
 	if v.JitterFactor > 0 {
