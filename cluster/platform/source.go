@@ -57,7 +57,7 @@ func (v SecretVolume) findSecret(facts *resource.Facts, namespace string) (*core
 	if len(found) == 0 {
 		return nil, NewMissingError(v.Field, fmt.Sprintf("SecretClass %s finds no Secret in namespace %s", v.Class, namespace), "label one with "+wanted.String())
 	}
-	return found[0], requireKeys(found[0], v.Field, v.Keys)
+	return found[0], requireKeys(found[0], v.Field, v.Keys) // the first by name
 }
 
 // Authorities returns the PEM certificates with which an operator can verify pods that use the volume;

@@ -102,6 +102,7 @@ func TestClusterFollowsItsConnections(t *testing.T) {
 	await("Waiting", "DependencyMissing", "workers.default: spec.catalogs[name=shop].database: DatabaseConnection shop does not exist; create it")
 	applyFile(t, c, "testdata/connections.yaml", namespace)
 	awaitReady(t, c, sales)
+	await("coordinators.default/Ready", "Healthy", "until it can read the authority of SecretClass tls")
 	server.AssertQuiet(t, opts.Name, namespace)
 
 	patch(&s3v1.S3Connection{}, "lake", `{"spec":{"host":"2001:db8::1"}}`)

@@ -34,7 +34,7 @@ func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Deri
 			Field: "spec.image.productVersion", Problem: "the configuration depends on the version of Trino", Fix: fmt.Sprintf("set it to the number in the image, %d or higher", oldestVersion),
 		}
 	}
-	derived := cluster.Derived{Files: []configfile.File{
+	derived := cluster.Derived{Warnings: map[string]string{}, Files: []configfile.File{
 		{Path: "config.properties", Values: deriveServerProperties(c, g)},
 		{Path: "jvm.config", Lines: deriveJVMOptions(g, version)},
 		{Path: "node.properties", Values: map[string]any{"node.environment": strings.ReplaceAll(c.Owner.Name, "-", "_"), "node.id": "${ENV:POD_NAME}"}},
@@ -42,7 +42,7 @@ func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Deri
 	if g.Role == workers { // the default refuses the request to shut down
 		derived.Files = append(derived.Files, configfile.File{Path: "access-control.properties", Values: map[string]any{"access-control.name": "allow-all"}})
 	}
-	addCertificate(c, g, &derived)
+	addCertificate(c, g, facts, &derived)
 	err := errors.Join(addLogin(c, g, facts, &derived), addCatalogs(c, facts, &derived))
 	return derived, err
 }

@@ -52,7 +52,7 @@ func addLogin(c *trinoCluster, g *group, facts *resource.Facts, derived *cluster
 		mounts = append(mounts, corev1.VolumeMount{Name: tlsVolume, MountPath: tlsDir, ReadOnly: true})
 	}
 	if c.Owner.Spec.NetworkPolicy == nil {
-		derived.Warnings = map[string]string{"LoginCanBeBypassed": "other pods reach Trino without " + loginField + "; set spec.networkPolicy, with the operator among its trusted peers"}
+		derived.Warnings["LoginCanBeBypassed"] = "other pods reach Trino without " + loginField + "; set spec.networkPolicy, with the operator among its trusted peers"
 	}
 	front, err := proxy.Sidecar()
 	front.Container.VolumeMounts = mounts

@@ -33,10 +33,14 @@ func newCertificateVolume(c *trinoCluster, g *group) platform.SecretVolume {
 }
 
 // addCertificate mounts the key and the certificate of the server at tlsDir.
-func addCertificate(c *trinoCluster, g *group, derived *cluster.Derived) {
+func addCertificate(c *trinoCluster, g *group, facts *resource.Facts, derived *cluster.Derived) {
 	switch settings := c.Owner.Spec.ClusterConfig; {
 	case settings.TLSSecretClass != "":
 		derived.SecretVolumes = append(derived.SecretVolumes, newCertificateVolume(c, g))
+		if _, known := findAuthority(c, facts); !known && g.Role == coordinators {
+			derived.Warnings["AuthorityUnreadable"] = "the operator runs no health checks and decommissions no workers until it can read the authority of SecretClass " +
+				settings.TLSSecretClass + "; check that its Secret has the certificate, and is in a namespace that the operator watches"
+		}
 	case settings.TLSSecretName != "":
 		derived.TLSSecrets = append(derived.TLSSecrets, settings.TLSSecretName)
 		derived.AddPodEdit(func(template *corev1.PodTemplateSpec, main *corev1.Container) {
