@@ -140,6 +140,7 @@ func (a *Applier) Apply(ctx context.Context, owner object.Object, component stri
 	if err != nil {
 		return Result{}, a.addMissingFinalizerPermission(ctx, req, classifyError(err, "patch", req.key))
 	}
+	a.rememberDigest(req)
 	res.Again = res.RequeueAfter
 	return res, nil
 }
@@ -154,32 +155,11 @@ func (a *Applier) reconcile(ctx context.Context, req request) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	ours, err := a.canUseCached(req, known)
-	if err != nil {
-		return Result{}, err
-	}
 	var res Result
-	var last record
-	existing := known
-	for attempt := range 2 {
-		if !ours || attempt > 0 {
-			existing, err = a.takeOver(ctx, req)
-		}
-		switch {
-		case err != nil:
-		case existing == nil:
-			res, err = a.create(ctx, req, last)
-		default:
-			res, err = a.update(ctx, req, existing)
-		}
-		if !isObjectReplaced(err) {
-			break
-		}
-		last, _ = a.records.get(req.owner.GetUID(), req.key) // the read was out of date: once more, live
-		a.records.remove(req.owner.GetUID(), req.key)
-	}
-	if isObjectReplaced(err) {
-		err = replacedError(req.key)
+	if known == nil && a.canCreateUnread(req) {
+		res, err = a.createUnread(ctx, req)
+	} else {
+		res, err = a.createOrUpdate(ctx, req, known)
 	}
 	if err != nil {
 		return Result{}, err
@@ -192,6 +172,34 @@ func (a *Applier) reconcile(ctx context.Context, req request) (Result, error) {
 		a.rememberWrite(req.owner.GetUID(), req.key, cached, res.Live)
 	}
 	return res, nil
+}
+
+// createOrUpdate applies a request to the object as it is known, or as a live read finds it.
+func (a *Applier) createOrUpdate(ctx context.Context, req request, existing object.Object) (Result, error) {
+	ours, err := a.canUseCached(req, existing)
+	if err != nil {
+		return Result{}, err
+	}
+	var res Result
+	var last record
+	for attempt := range 2 {
+		if !ours || attempt > 0 {
+			existing, err = a.takeOver(ctx, req)
+		}
+		switch {
+		case err != nil:
+		case existing == nil:
+			res, err = a.create(ctx, req, last)
+		default:
+			res, err = a.update(ctx, req, existing)
+		}
+		if !isObjectReplaced(err) {
+			return res, err
+		}
+		last, _ = a.records.get(req.owner.GetUID(), req.key) // the read was out of date: once more, live
+		a.records.remove(req.owner.GetUID(), req.key)
+	}
+	return Result{}, replacedError(req.key)
 }
 
 // canUseCached reports whether an object from the cache shows that the request may be applied to it. If not, a live

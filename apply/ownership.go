@@ -144,7 +144,8 @@ func OwnerUIDs(obj object.Object) []string {
 	return all
 }
 
-// OwnerIndex is the name of the cache index by which [Applier.Owned] lists.
+// OwnerIndex is the name of the cache index by which [Applier.Owned] lists. In the cache of package
+// operator it serves only lists that name no namespace.
 const OwnerIndex = "armature.dev/owner-uid"
 
 func referenceIndex(refs []metav1.OwnerReference, uid types.UID) int {

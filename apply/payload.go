@@ -29,7 +29,7 @@ type payload struct {
 // without the fields that are left to others, and with the live values where the server allows no change.
 func (a *Applier) newPayload(req request, existing object.Object) (payload, error) {
 	p, how := payload{tree: req.tree}, req.options
-	leaves := len(how.Yield)+len(how.Ignore)+len(how.GenerateOnce) > 0
+	leaves := req.keepsLiveValues()
 	immutable := existing != nil && a.kinds.HasImmutable(req.key.GVK)
 	if !leaves && !immutable {
 		return p, nil

@@ -37,15 +37,15 @@ type record struct {
 	resourceVersion string
 	pendingWrite    *pendingWrite // the server's answer, if the cache does not show it yet; else nil
 
-	desired       fieldset.Hash   // of the desired tree and the options
-	inputs        uint64          // a hash of what the object was rendered from; 0 if it is not known
-	apiVersion    string          // of our entry in the managed fields
-	managedFields fieldset.Hash   // of the fields in that entry
-	fields        fieldset.Fields // the same fields, parsed
-	projection    fieldset.Hash   // of the values of those fields
-	exact         bool            // the values are the desired ones
-	alwaysApply   bool            // the server stores something under another name, so that the object cannot show it
-	tracked       bool            // garbage collection does not delete it with its owner
+	desired     fieldset.Hash   // of the desired tree and the options
+	digest      string          // of what that tree was made from; empty if it is not known
+	inputs      uint64          // a hash of what the object was rendered from; 0 if it is not known
+	apiVersion  string          // of our entry in the managed fields
+	fields      fieldset.Fields // in that entry
+	projection  fieldset.Hash   // of the values of those fields
+	exact       bool            // the values are the desired ones
+	alwaysApply bool            // the server stores something under another name, so that the object cannot show it
+	tracked     bool            // garbage collection does not delete it with its owner
 
 	verifiedAt      time.Time     // when an answer of the server or the projection showed that this is so
 	revalidateAfter time.Duration // how long that counts
@@ -53,53 +53,51 @@ type record struct {
 	ignored []kind.Ignored // desired changes that the server does not allow
 	payload fieldset.Hash  // of the tree that was sent; zero if it is the desired one
 
-	recreation recreationCheck // the last one; zero if there was none
+	recreation *recreationCheck // the last one; nil if there was none
 }
 
 // records holds one record for each object of each owner.
 type records struct {
 	mu      sync.Mutex
-	byOwner map[types.UID]map[object.Key]record
+	byOwner map[types.UID]map[object.Key]*record
 }
 
 func (r *records) get(owner types.UID, key object.Key) (record, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	rec, ok := r.byOwner[owner][key]
-	return rec, ok
+	if rec := r.byOwner[owner][key]; rec != nil {
+		return *rec, true
+	}
+	return record{}, false
 }
 
 func (r *records) put(owner types.UID, key object.Key, rec record) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.byOwner == nil {
-		r.byOwner = map[types.UID]map[object.Key]record{}
+		r.byOwner = map[types.UID]map[object.Key]*record{}
 	}
 	if r.byOwner[owner] == nil {
-		r.byOwner[owner] = map[object.Key]record{}
+		r.byOwner[owner] = map[object.Key]*record{}
 	}
-	rec.recreation, rec.pendingWrite = r.byOwner[owner][key].recreation, r.byOwner[owner][key].pendingWrite // they do not depend on this apply
-	r.byOwner[owner][key] = rec
+	if old := r.byOwner[owner][key]; old != nil {
+		rec.recreation, rec.pendingWrite = old.recreation, old.pendingWrite // they do not depend on this apply
+	}
+	r.byOwner[owner][key] = &rec
 }
 
-// setRecreation stores whether an object could be recreated.
-func (r *records) setRecreation(owner types.UID, key object.Key, v recreationCheck) {
+// update changes a record, if there is one.
+func (r *records) update(owner types.UID, key object.Key, change func(*record)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec, ok := r.byOwner[owner][key]; ok {
-		rec.recreation = v
-		r.byOwner[owner][key] = rec
+	if rec := r.byOwner[owner][key]; rec != nil {
+		change(rec)
 	}
 }
 
 // setPendingWrite stores an answer that the cache does not show yet; nil if it shows the last one.
 func (r *records) setPendingWrite(owner types.UID, key object.Key, ahead *pendingWrite) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if rec, ok := r.byOwner[owner][key]; ok && rec.pendingWrite != ahead {
-		rec.pendingWrite = ahead
-		r.byOwner[owner][key] = rec
-	}
+	r.update(owner, key, func(rec *record) { rec.pendingWrite = ahead })
 }
 
 func (r *records) remove(owner types.UID, key object.Key) {
@@ -177,7 +175,8 @@ func (a *Applier) isUpToDate(ctx context.Context, req request, existing object.O
 		return true, nil
 	}
 	own := findManagedFields(existing, a.FieldManager(req.owner), "")
-	if own == nil || own.APIVersion != rec.apiVersion || fieldset.HashEntry(own) != rec.managedFields || rec.fields.Project(existing) != rec.projection {
+	fields, _ := a.fieldSets.Get(own, req.owner.GetUID()) // fields that cannot be parsed differ from the record's
+	if own == nil || own.APIVersion != rec.apiVersion || fields != rec.fields || rec.fields.Project(existing) != rec.projection {
 		if len(req.options.Yield)+len(req.options.Ignore) == 0 {
 			return false, nil
 		}
@@ -197,7 +196,7 @@ func (a *Applier) isUpToDate(ctx context.Context, req request, existing object.O
 // Then only an equal resource version shows that nothing has changed, and every write of somebody else
 // costs an apply.
 func (a *Applier) warnStrippedManagedFields(ctx context.Context, owner object.Object, rec record, existing object.Object) {
-	if a.checkedManagedFields.Load() || rec.managedFields == (fieldset.Hash{}) || rec.pendingWrite != nil { // with a pending write the object does not come from the cache
+	if a.checkedManagedFields.Load() || rec.fields.None() || rec.pendingWrite != nil { // with a pending write the object does not come from the cache
 		return
 	}
 	if findManagedFields(existing, a.FieldManager(owner), "") == nil {
@@ -216,17 +215,28 @@ func (a *Applier) rebuildRecord(req request, existing object.Object) (bool, erro
 	if missing, err := req.missesGeneratedValue(existing); err != nil || missing {
 		return false, err
 	}
-	p, err := a.newPayload(req, existing)
-	if err != nil || req.options.Recreate && needsRecreation(p.ignored) {
-		return false, err
-	}
-	rec, err := a.newRecord(req, p, existing, own)
+	rec, err := a.inferRecord(req, existing, own)
 	if err != nil || !rec.exact {
 		return false, err
 	}
 	rec.inputs = 0 // another process may have made it from others
 	a.records.put(req.owner.GetUID(), req.key, rec)
 	return true, nil
+}
+
+// inferRecord returns the record that an apply would have left. Most objects have the desired tree as it is,
+// so it tries that before it compares immutable fields, which takes much longer.
+func (a *Applier) inferRecord(req request, existing object.Object, own *metav1.ManagedFieldsEntry) (record, error) {
+	if !req.keepsLiveValues() {
+		if rec, err := a.newRecord(req, payload{tree: req.tree}, existing, own); err != nil || rec.exact {
+			return rec, err
+		}
+	}
+	p, err := a.newPayload(req, existing)
+	if err != nil || req.options.Recreate && needsRecreation(p.ignored) {
+		return record{}, err
+	}
+	return a.newRecord(req, p, existing, own)
 }
 
 // recordAnswer stores the record of an apply.
@@ -256,7 +266,7 @@ func (a *Applier) newRecord(req request, p payload, live object.Object, own *met
 		tracked: req.options.Ownership == object.Tracked, ignored: p.ignored, payload: p.hash(),
 	}
 	if !rec.alwaysApply {
-		rec.apiVersion, rec.managedFields, rec.fields = own.APIVersion, fieldset.HashEntry(own), fields
+		rec.apiVersion, rec.fields = own.APIVersion, fields
 		rec.projection, rec.exact = fields.Project(live), fields.Matches(withoutIdentity(p.tree), live)
 	}
 	return rec, err

@@ -49,8 +49,8 @@ type recreationCheck struct {
 // nothing that the server would not accept again. It returns nil if the cache is out of date.
 func (a *Applier) checkRecreation(ctx context.Context, req request, existing object.Object) (*recreationCheck, error) {
 	v := recreationCheck{seen: fieldset.HashContent(existing), desired: req.hash}
-	if rec, _ := a.records.get(req.owner.GetUID(), req.key); rec.recreation.seen == v.seen && rec.recreation.desired == v.desired && (rec.recreation.until.IsZero() || rec.recreation.until.After(a.now())) {
-		return &rec.recreation, nil
+	if rec, _ := a.records.get(req.owner.GetUID(), req.key); rec.recreation != nil && rec.recreation.seen == v.seen && rec.recreation.desired == v.desired && (rec.recreation.until.IsZero() || rec.recreation.until.After(a.now())) {
+		return rec.recreation, nil
 	}
 	live, err := a.getUntyped(ctx, req.key)
 	if err != nil {
@@ -74,7 +74,7 @@ func (a *Applier) checkRecreation(ctx context.Context, req request, existing obj
 			v.blocked = "the set is not recreated, which would change " + joinLimited(paths)
 		}
 	}
-	a.records.setRecreation(req.owner.GetUID(), req.key, v)
+	a.records.update(req.owner.GetUID(), req.key, func(rec *record) { rec.recreation = &v })
 	return &v, nil
 }
 

@@ -67,8 +67,13 @@ func (a *Applier) newRequest(ctx context.Context, owner object.Object, component
 
 // hashRequest hashes a tree and the options: with others the result may be another one.
 func hashRequest(tree map[string]any, options object.ApplyOptions) fieldset.Hash {
-	options.Tree, options.Inputs, options.Secrets = nil, "", nil // they say nothing about the result
-	return fieldset.HashTree(tree, &options)
+	return fieldset.HashTree(tree, dropHints(options))
+}
+
+// dropHints returns the options without those that say nothing about the result.
+func dropHints(options object.ApplyOptions) *object.ApplyOptions {
+	options.Tree, options.Digest, options.Inputs, options.Secrets = nil, "", "", nil
+	return &options
 }
 
 // yielded returns the fields that others may take over, and those of them that a suspended component sets
@@ -85,4 +90,9 @@ func (req request) yielded() (yielded, suspended []object.Path) {
 		}
 	}
 	return yielded, suspended
+}
+
+// keepsLiveValues reports whether the options leave some fields as the live object has them.
+func (req request) keepsLiveValues() bool {
+	return len(req.options.Yield)+len(req.options.Ignore)+len(req.options.GenerateOnce) > 0
 }

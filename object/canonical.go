@@ -69,20 +69,32 @@ type rule struct {
 	values []string
 }
 
-// shapes has the shapes of all kinds in the table.
-var shapes = sync.OnceValue(func() map[schema.GroupKind]*shape {
-	out := map[schema.GroupKind]*shape{}
+// shapes builds the shape of each kind in the table when it is first needed. A program uses few of them.
+var shapes = sync.OnceValue(func() map[schema.GroupKind]func() *shape {
+	out := make(map[schema.GroupKind]func() *shape, len(table))
 	for kind, mounts := range table {
-		s := &shape{}
-		for _, m := range mounts {
-			for _, r := range m.rows {
-				s.add(m.at, r)
-			}
-		}
-		out[kind] = s
+		out[kind] = sync.OnceValue(func() *shape { return newShape(mounts) })
 	}
 	return out
 })
+
+// shapeOf returns the shape of a kind; nil if the table does not have it.
+func shapeOf(kind schema.GroupKind) *shape {
+	if build := shapes()[kind]; build != nil {
+		return build()
+	}
+	return nil
+}
+
+func newShape(mounts []mount) *shape {
+	s := &shape{}
+	for _, m := range mounts {
+		for _, r := range m.rows {
+			s.add(m.at, r)
+		}
+	}
+	return s
+}
 
 func (s *shape) add(prefix string, r row) {
 	node, list := s, s

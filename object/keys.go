@@ -11,7 +11,7 @@ import (
 // spec.containers[].env. Nil means that server-side apply replaces the list as a whole, or that
 // the table does not have it. Do not change the result.
 func ListMapKeys(kind schema.GroupKind, path string) []string {
-	s := shapes()[kind]
+	s := shapeOf(kind)
 	for step := range strings.SplitSeq(path, ".") {
 		name := strings.TrimSuffix(step, "[]")
 		if s = s.lookup(name); s != nil && name != step {

@@ -29,6 +29,8 @@ type ApplyOptions struct {
 
 	Tree map[string]any // the object as [Tree] returns it, if the caller has that already; nil if not. The caller must not use it any more
 
+	Digest string // of the object, its component and these options, by which the applier recognizes them without a tree; empty for none
+
 	Inputs string // versions of all that the object was rendered from, to find code that renders something else from the same inputs; empty if they are not known
 
 	DrainBeforeDelete bool // the object carries a mark that it has to be drained before it is deleted

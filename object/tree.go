@@ -90,7 +90,7 @@ func canonicalize(kind schema.GroupKind, tree map[string]any) error {
 			return err
 		}
 	}
-	if s := shapes()[kind]; s != nil {
+	if s := shapeOf(kind); s != nil {
 		if _, err := s.canonicalize(tree); err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ type Replacement struct {
 // and the server refuses that (422). It only looks at the fields that the server named in its
 // refusal, and changes neither tree.
 func RefusedUnions(kind schema.GroupKind, desired, live map[string]any, fields []string) []Replacement {
-	s := shapes()[kind]
+	s := shapeOf(kind)
 	if s == nil {
 		return nil
 	}

@@ -59,3 +59,14 @@ func (c *Cache) evict(raw string) {
 		delete(c.sets, raw)
 	}
 }
+
+// DropOwner replaces the UID of an owner in the fields of an entry, so that the entries of different owners
+// become equal. [Cache.Get] returns the same for it as before. The entry must not be sent to the server.
+func DropOwner(entry *metav1.ManagedFieldsEntry, owner types.UID) error {
+	raw := Raw(entry)
+	if raw == "" || owner == "" {
+		return nil
+	}
+	entry.FieldsV1 = &metav1.FieldsV1{}
+	return entry.FieldsV1.UnmarshalJSON([]byte(strings.ReplaceAll(raw, string(owner), ownerPlaceholder)))
+}

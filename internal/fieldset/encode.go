@@ -6,8 +6,6 @@ import (
 	"encoding/binary"
 	"slices"
 	"sync"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Hash is a hash of an object or a part of it.
@@ -31,14 +29,6 @@ func HashTree(trees ...any) Hash {
 	for _, tree := range trees {
 		e.encode(treeNode(tree))
 	}
-	return e.sum()
-}
-
-// HashEntry hashes the fields of an entry as the server wrote them.
-func HashEntry(entry *metav1.ManagedFieldsEntry) Hash {
-	e := newEncoder()
-	defer e.free()
-	e.buf = append(e.buf, Raw(entry)...)
 	return e.sum()
 }
 

@@ -227,7 +227,7 @@ func (s *set) indexItems() {
 	}
 }
 
-// Raw returns the fields of an entry as the server wrote them; empty without an entry. Only Raw and
+// Raw returns the fields of an entry as the server wrote them; empty without an entry. Only Raw, [DropOwner] and
 // [Union] know how an entry holds them, and use what every supported version of apimachinery has.
 func Raw(entry *metav1.ManagedFieldsEntry) string {
 	if entry == nil || entry.FieldsV1 == nil {
