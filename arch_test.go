@@ -33,6 +33,7 @@ var layers = []layer{
 	{[]string{"internal/fieldset", "redact"}, data},
 	{[]string{"object"}, data},
 	{[]string{"condition", "feature", "merge", "schema/...", "edit"}, data},
+	{[]string{"internal/dedup"}, data},
 	{[]string{"kind"}, data},
 	{[]string{"resource", "compose/..."}, data},
 	{[]string{"apply"}, client},

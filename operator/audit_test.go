@@ -157,7 +157,7 @@ func (f *fixture) lead(x *thing, all []client.Object) {
 		f.must(f.Delete(f.Context(), obj))
 	}
 	f.waitFor(x, "Ready True Healthy")
-	for _, obj := range all { // somebody deletes the operator's objects
+	for _, obj := range all { // somebody changes the operator's objects
 		f.must(f.Patch(f.Context(), obj, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":null}}`))))
 	}
 	f.eventually("", func() string {
@@ -169,6 +169,14 @@ func (f *fixture) lead(x *thing, all []client.Object) {
 		}
 		return ""
 	})
+	for _, obj := range all[:2] { // the operator reads what it has made and its cache lacks
+		deleted := obj.GetUID()
+		f.must(f.Delete(f.Context(), obj))
+		f.eventually("true", func() string {
+			return fmt.Sprint(f.Get(f.Context(), client.ObjectKeyFromObject(obj), obj) == nil && obj.GetUID() != deleted)
+		})
+	}
+	f.waitFor(x, "Ready True Healthy")
 	f.edit(x, "2Gi")
 	f.waitFor(x, "Ready True Healthy")
 	f.edit(x, "3Gi")

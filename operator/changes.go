@@ -213,6 +213,23 @@ func (r *reconciler) unchangedFor(name types.NamespacedName, inputs passInputs) 
 	return state.revalidateAt.Sub(now)
 }
 
+// statusEventTimeout is how long a pass waits for the watch to show the status of the pass before.
+const statusEventTimeout = 200 * time.Millisecond
+
+// awaitStatusEvent reports whether to postpone a pass, because the cache has yet to show the status that the
+// last one wrote. That event causes a pass in any case, which then covers the other writes too. It postpones
+// only once for each write, so a watch that lags holds up nothing.
+func (r *reconciler) awaitStatusEvent(name types.NamespacedName, cached component.Owner) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	state := r.owners[name]
+	if state == nil || !state.awaitsStatus {
+		return false
+	}
+	state.awaitsStatus = false
+	return r.applier.StatusNewer(cached)
+}
+
 // revalidateAll enqueues every owner for a pass that renders and compares everything. An owner
 // that waits for a retry keeps waiting: it gets a pass as from a resync.
 func (r *reconciler) revalidateAll() {

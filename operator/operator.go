@@ -229,6 +229,7 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 	if len(settings.Namespaces) > 0 {
 		o.Cache.NewInformer = informers.forbidden.newInformer
 	}
+	o.Cache.NewInformer = withSmallOwnerIndex(o.Cache.NewInformer)
 	elector, err := newShardElector(cfg, &o, settings)
 	if err != nil {
 		return err
@@ -295,7 +296,7 @@ func managerOptions(op *spec.Operator, settings Settings) manager.Options {
 		Scheme:                        op.Scheme,
 		MapperProvider:                newRESTMapper,
 		Client:                        client.Options{Cache: &client.CacheOptions{Unstructured: true}}, // read kinds without a Go type from the cache, too
-		Cache:                         cache.Options{ReaderFailOnMissingInformer: true, DefaultTransform: apply.Transform(op.Name, op.FormerManagers)},
+		Cache:                         cache.Options{ReaderFailOnMissingInformer: true, DefaultTransform: newCacheTransform(op)},
 		Metrics:                       metricsserver.Options{BindAddress: cmp.Or(settings.Metrics, "0")},
 		HealthProbeBindAddress:        "0", // serveHealth serves it, and says why the program is not ready
 		LeaderElection:                settings.LeaseIn != "",

@@ -228,7 +228,7 @@ func TestEventsTellChangesAndTurnsOnce(t *testing.T) {
 	f.wait("a", "Ready True Healthy")
 	f.edit(x, "bad")
 	f.wait("a", "Ready False Invalid")
-	f.tells("", "map[Normal Created:1 Normal Healthy:2 Warning Invalid:2]")
+	f.tells("", "map[Normal Created:1 Normal Healthy:1 Warning Invalid:2]")
 	f.quiet()
 }
 

@@ -102,10 +102,6 @@ func (p *pass) buildComponents(ctx context.Context) {
 		ctrl.LoggerFrom(ctx).Error(p.buildErr, "building the components panicked", "stack", p.state.secrets.Text(string(crash.Stack)))
 		p.metrics.CountPanic("")
 	}
-	p.state.gracePeriods = map[string]time.Duration{}
-	for _, c := range p.components {
-		p.state.gracePeriods[c.Name] = c.Grace
-	}
 	p.components = build.ReplaceUnserved(p.env.Scheme, p.access.unserved, p.spec.Optional, p.components)
 }
 
@@ -122,7 +118,7 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 		return component.Failed(p.env, p.owner, p.buildErr)
 	}
 	env := p.env
-	env.Observer, env.Pods = p.reads, podAccess{p}
+	env.Observer, env.Pods, env.Owned = p.reads, podAccess{p}, p.reads.owned
 	env.Inputs = fmt.Sprint(p.owner.GetResourceVersion(), " ", p.state.statusWrittenAt.UnixNano(), " ", p.reads.digest) // the cache may not show our last write of the status yet
 	res := run(ctx, env, p.owner, p.components)
 	p.readAllFacts = res.Err == nil
@@ -132,7 +128,10 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 // finish reports the result of a pass, and writes the status. It returns whether the pass has
 // changed anything, and when the owner needs the next one; 0 means only after a change.
 func (p *pass) finish(ctx context.Context, res component.Result) (changed bool, requeueAfter time.Duration, err error) {
-	p.original.SetResourceVersion(p.owner.GetResourceVersion()) // the pass may have changed our finalizer
+	p.original.SetResourceVersion(p.owner.GetResourceVersion())      // the pass may have changed our finalizer
+	if hasChanges(res) || res.Ready.Status != metav1.ConditionTrue { // the status function has to see what the pass may have written
+		p.reads.owned = nil
+	}
 	p.computeOwnStatus(ctx, &res)
 	if p.readAllFacts {
 		p.watches.setTargets(p.name, p.reads.targets())
@@ -146,6 +145,7 @@ func (p *pass) finish(ctx context.Context, res component.Result) (changed bool, 
 		}
 		return true, 0, err
 	}
+	p.state.awaitsStatus = wrote
 	return wrote || hasChanges(res), shorterDelay(res.RequeueAfter, requeueAfter), nil
 }
 
@@ -165,7 +165,8 @@ type factReads struct {
 	applier *apply.Applier
 	owner   types.NamespacedName
 	reads   map[watchTarget]bool
-	digest  uint64 // hash over the versions of all facts
+	owned   []object.Object // nil until the pass has listed some
+	digest  uint64          // hash over the versions of all facts
 }
 
 // Observe implements [component.Observer].
@@ -208,7 +209,11 @@ func (r *factReads) ListOwned(ctx context.Context, owner object.Object) ([]objec
 	if missing := r.blocked.reason(owner.GetNamespace()); missing != "" {
 		return nil, errors.New(missing)
 	}
-	return r.applier.Owned(ctx, owner, r.owns)
+	var err error
+	if r.owned == nil {
+		r.owned, err = r.applier.Owned(ctx, owner, r.owns)
+	}
+	return r.owned, err
 }
 
 // targets returns what the pass has read.

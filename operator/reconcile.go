@@ -52,19 +52,19 @@ type reconciler struct {
 // ownerState is what the reconciler remembers of an owner between passes.
 type ownerState struct {
 	uid             types.UID
-	writtenStatus   *runtimeStatus // as the server returned it after the last write
-	sentStatus      map[string]any // what we applied then, with the fields of components
+	writtenStatus   *runtimeStatus // as the server returned it after the last write; nil once the cache shows it
+	awaitsStatus    bool           // the next pass may wait for the cache to show that write
+	sentStatus      *sentStatus    // nil until this process has applied a status
 	statusWrittenAt time.Time      // time of that write
 	lastInputs      passInputs     // inputs of the last pass if it changed nothing; else zero
 	unchangedSince  time.Time      // time of that pass
 	revalidateAt    time.Time      // when the owner gets a pass although nothing has changed
 	retryPending    bool           // the last pass asked for that time, for example after a refusal
 
-	lastNotes       map[string][]component.Note // of the last pass, by component
-	lastTransitions map[string]transition       // last reported transition of each condition
-	lastStatusError string                      // last warning about a status that could not be written
-	exported        map[string]metrics.Exported // exported metrics by component
-	gracePeriods    map[string]time.Duration    // of the last pass, by component
+	lastNotes       map[string][]component.Note  // of the last pass, by component
+	lastTransitions map[string]transition        // last reported transition of each condition
+	lastStatusError string                       // last warning about a status that could not be written
+	exported        map[string]*metrics.Exported // exported metrics by component
 
 	secrets        redact.Values // secrets to redact
 	driverCache    sync.Map
@@ -132,6 +132,9 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	inputs.uid, inputs.version = cached.GetUID(), cached.GetResourceVersion()
 	if wait := max(r.unchangedFor(req.NamespacedName, inputs), r.throttledFor(req.NamespacedName)); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil
+	}
+	if r.awaitStatusEvent(req.NamespacedName, cached) {
+		return ctrl.Result{RequeueAfter: statusEventTimeout}, nil
 	}
 	ctx, end := r.beginPass(ctx, req.NamespacedName)
 	defer end(&err)
@@ -230,12 +233,14 @@ func (r *reconciler) stateOf(name types.NamespacedName, owner component.Owner) *
 		state = nil
 	}
 	if state == nil {
-		state = &ownerState{uid: owner.GetUID(), lastNotes: map[string][]component.Note{}, lastTransitions: map[string]transition{}, exported: map[string]metrics.Exported{}}
+		state = &ownerState{uid: owner.GetUID(), lastNotes: map[string][]component.Note{}, lastTransitions: map[string]transition{}, exported: map[string]*metrics.Exported{}}
 		r.owners[name] = state
 	}
 	state.lastInputs, state.retryPending = passInputs{}, false
 	if state.writtenStatus != nil && r.applier.StatusNewer(owner) {
 		state.writtenStatus.copyTo(owner)
+	} else {
+		state.writtenStatus = nil
 	}
 	return state
 }

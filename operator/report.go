@@ -4,16 +4,20 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/metrics"
 	"github.com/armature-go/armature/object"
 )
 
@@ -27,22 +31,26 @@ var eventsOf = map[object.Op]eventFields{
 	object.OpReleased: {"Released", "Release", "released"},
 }
 
-// report reports what a pass did: a log line and an event for each change, an event for
-// each transition of a condition, and metrics.
+// report reports what a pass did: a log line for each change, events for changes and for transitions of
+// conditions, and metrics.
 func (p *pass) report(ctx context.Context, res component.Result) {
+	p.reportCreations(res.Reports)
 	for _, rep := range res.Reports {
 		if crash, ok := errors.AsType[*component.PanicError](rep.Err); ok {
 			ctrl.LoggerFrom(ctx).Error(crash, "a component panicked", "component", rep.Name, "stack", string(crash.Stack))
 			p.metrics.CountPanic(rep.Name)
 		}
-		p.reportTransition(rep.Condition)
+		if p.isRoutineTransition(rep.Condition, res.Ready) {
+			p.state.lastTransitions[rep.Condition.Type] = transition{rep.Condition.Status, rep.Condition.Reason}
+		} else {
+			p.reportTransition(rep.Condition)
+		}
 		p.reportNotes(rep)
 		p.reportChanges(ctx, rep.Name, rep.Changes)
 		p.metrics.ObserveDuration(rep.Name, rep.Took)
 		p.metrics.CountError(rep.Name, rep.Err)
 		p.metrics.SetCondition(p.original, rep.Condition)
-		before, _ := condition.Find(*p.original.Conditions(), rep.Condition.Type)
-		p.state.exported[rep.Name] = p.metrics.SetComponent(p.original, rep, before, p.state.exported[rep.Name], p.state.gracePeriods[rep.Name], p.env.Now())
+		p.exportComponent(rep)
 	}
 	p.reportNotes(component.Report{Condition: res.Ready, Notes: res.Notes})
 	p.reportChanges(ctx, "", res.Changes)
@@ -59,6 +67,47 @@ func (p *pass) report(ctx context.Context, res component.Result) {
 	p.metrics.SetCondition(p.original, res.Ready)
 }
 
+// exportComponent sets the metrics about the state of a component.
+func (p *pass) exportComponent(rep component.Report) {
+	var grace time.Duration
+	if i := slices.IndexFunc(p.components, func(c component.Component) bool { return c.Name == rep.Name }); i >= 0 {
+		grace = p.components[i].Grace
+	}
+	exported := p.state.exported[rep.Name]
+	if exported == nil {
+		exported = &metrics.Exported{}
+		p.state.exported[rep.Name] = exported
+	}
+	before, _ := condition.Find(*p.original.Conditions(), rep.Condition.Type)
+	*exported = p.metrics.SetComponent(p.original, rep, before, *exported, grace, p.env.Now())
+}
+
+// isPlainCreation reports whether a change says no more than that an object was created.
+func isPlainCreation(c component.Change) bool {
+	return c.Op == object.OpCreated && c.Cause == "" && c.Reason == "" && !c.Warning
+}
+
+// reportCreations emits one event for the plain creations of a pass. It relates to the first object.
+func (p *pass) reportCreations(reports []component.Report) {
+	var first object.Object
+	var names []string
+	for _, rep := range reports {
+		for _, c := range rep.Changes {
+			if isPlainCreation(c) {
+				first, names = cmp.Or(first, c.Object), append(names, c.Key.Short())
+			}
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	created, what := eventsOf[object.OpCreated], names[0]
+	if len(names) > 1 {
+		what = fmt.Sprintf("%d objects: %s", len(names), strings.Join(names, ", "))
+	}
+	p.recordEvent(first, corev1.EventTypeNormal, created.reason, created.action, created.verb+" "+what)
+}
+
 // reportChanges reports the changes of a component; an empty name means that they belong to
 // none.
 func (p *pass) reportChanges(ctx context.Context, name string, changes []component.Change) {
@@ -71,7 +120,9 @@ func (p *pass) reportChanges(ctx context.Context, name string, changes []compone
 		if c.Warning {
 			eventType = corev1.EventTypeWarning
 		}
-		p.recordEvent(c.Object, eventType, a.reason, a.action, message)
+		if !isPlainCreation(c) {
+			p.recordEvent(c.Object, eventType, a.reason, a.action, message)
+		}
 		if c.Op == "" {
 			continue
 		}
@@ -104,7 +155,7 @@ func (p *pass) reportNotes(rep component.Report) {
 	old, _ := condition.Find(*p.original.Conditions(), rep.Condition.Type)
 	p.metrics.SetContested(p.original, rep)
 	lastNotes := p.state.lastNotes[rep.Name]
-	p.state.lastNotes[rep.Name] = nil
+	delete(p.state.lastNotes, rep.Name)
 	for _, n := range rep.Notes {
 		if !slices.Contains(lastNotes, n) && !strings.Contains(old.Message, n.String()) {
 			eventType := corev1.EventTypeWarning
@@ -139,6 +190,18 @@ var warningCategories = map[condition.Category]bool{
 type transition struct {
 	status metav1.ConditionStatus
 	reason string
+}
+
+// isRoutineTransition reports whether the condition of a component needs no event although it may have become
+// Healthy: it is so from the start, or the event of Ready says as much. The end of a failure is never routine.
+func (p *pass) isRoutineTransition(c, ready metav1.Condition) bool {
+	if c.Reason != string(condition.Healthy) {
+		return false
+	}
+	old, existed := condition.Find(*p.original.Conditions(), c.Type)
+	row, _ := condition.Lookup(condition.Reason(old.Reason))
+	becomesReady := ready.Status == metav1.ConditionTrue && !meta.IsStatusConditionTrue(*p.original.Conditions(), ready.Type)
+	return !existed || becomesReady && !warningCategories[row.Category]
 }
 
 // reportTransition emits an event when a condition becomes True or reports a failure. It does

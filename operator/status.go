@@ -19,6 +19,7 @@ import (
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/internal/build"
+	"github.com/armature-go/armature/internal/fieldset"
 )
 
 // statusTextDelay is how long after the last write a change of mere text waits, so that
@@ -82,9 +83,18 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 	fields := reportedFields(res, lastSent)
 	maps.Copy(fields, p.ownStatus.Fields)
 	maps.DeleteFunc(fields, func(_ string, value any) bool { return value == nil })
-	if wait := p.state.statusWrittenAt.Add(statusTextDelay).Sub(p.env.Now()); wait > 0 && wait <= statusTextDelay && onlyMessagesDiffer(p.original, desired) && equality.Semantic.DeepEqual(fields, reportedFields(component.Result{}, lastSent)) {
+	if wait := p.state.statusWrittenAt.Add(statusTextDelay).Sub(p.env.Now()); wait > 0 && wait <= statusTextDelay && onlyMessagesDiffer(p.original, desired) && equality.Semantic.DeepEqual(fields, lastSent.fields) {
 		return false, wait, nil
 	}
+	digest := fieldset.Digest(desired, fields, p.original.GetResourceVersion(), p.original.Conditions())
+	if digest == lastSent.verified && p.state.lastStatusError == "" {
+		return false, 0, nil
+	}
+	return p.applyStatus(ctx, desired, fields, digest)
+}
+
+// applyStatus applies a status and remembers it. Its results are those of writeStatus.
+func (p *pass) applyStatus(ctx context.Context, desired *runtimeStatus, fields map[string]any, digest fieldset.Hash) (bool, time.Duration, error) {
 	tree, err := desired.toMap(fields)
 	if err != nil {
 		return false, 0, err
@@ -107,8 +117,11 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 		return false, 0, err
 	}
 	p.state.lastStatusError = ""
-	p.state.sentStatus = tree
+	p.state.sentStatus = newSentStatus(tree)
 	if live == nil {
+		if p.state.writtenStatus == nil { // the cached owner itself has the status
+			p.state.sentStatus.verified = digest
+		}
 		return false, 0, nil
 	}
 	written := &runtimeStatus{}
@@ -119,22 +132,43 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 	return true, 0, nil
 }
 
+// sentStatus is what later passes need of a status that was applied.
+type sentStatus struct {
+	conditionTypes []string
+	fields         map[string]any // that components and the status function have reported
+	verified       fieldset.Hash  // of this status and of an owner that was found to have it; zero if none was
+}
+
+func newSentStatus(tree map[string]any) *sentStatus {
+	s := &sentStatus{fields: map[string]any{}}
+	conditions, _ := tree["conditions"].([]any)
+	for _, item := range conditions {
+		c, _ := item.(map[string]any)
+		t, _ := c["type"].(string)
+		s.conditionTypes = append(s.conditionTypes, t)
+	}
+	for name, value := range tree {
+		if !slices.Contains(build.RuntimeFields, name) {
+			s.fields[name] = value
+		}
+	}
+	return s
+}
+
 // lastOwnStatus returns the status that we applied last.
-func (p *pass) lastOwnStatus() (map[string]any, error) {
+func (p *pass) lastOwnStatus() (*sentStatus, error) {
 	if p.state.sentStatus != nil {
 		return p.state.sentStatus, nil
 	}
-	return p.applier.OwnStatus(p.original) // written by an earlier process
+	tree, err := p.applier.OwnStatus(p.original) // written by an earlier process
+	return newSentStatus(tree), err
 }
 
 // desiredStatus returns the status after a pass, without the fields that components report.
-func (p *pass) desiredStatus(res component.Result, lastSent map[string]any) *runtimeStatus {
+func (p *pass) desiredStatus(res component.Result, lastSent *sentStatus) *runtimeStatus {
 	s := &runtimeStatus{Conditions: append([]metav1.Condition{res.Ready}, p.ownStatus.Conditions...)}
 	if res.Reports == nil { // no component ran
-		list, _ := lastSent["conditions"].([]any)
-		for _, item := range list {
-			fields, _ := item.(map[string]any)
-			t, _ := fields["type"].(string)
+		for _, t := range lastSent.conditionTypes {
 			if c, ok := condition.Find(*p.original.Conditions(), t); ok && p.isComponentCondition(t) {
 				s.Conditions = append(s.Conditions, p.expireCondition(c))
 			}
@@ -187,13 +221,10 @@ func (p *pass) expireCondition(c metav1.Condition) metav1.Condition {
 
 // reportedFields returns the fields that components report. If a component could not report,
 // its last fields stay, unless another component reports them.
-func reportedFields(res component.Result, lastSent map[string]any) map[string]any {
+func reportedFields(res component.Result, lastSent *sentStatus) map[string]any {
 	fields := map[string]any{}
 	if len(res.Reports) == 0 || slices.ContainsFunc(res.Reports, func(rep component.Report) bool { return rep.Status == nil }) {
-		maps.Copy(fields, lastSent)
-		for _, runtimeField := range build.RuntimeFields {
-			delete(fields, runtimeField)
-		}
+		maps.Copy(fields, lastSent.fields)
 	}
 	for _, rep := range res.Reports {
 		maps.Copy(fields, rep.Status)

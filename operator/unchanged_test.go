@@ -288,3 +288,34 @@ func TestChangesAreNotedForTheOwnerOfAnObject(t *testing.T) {
 		})
 	}
 }
+
+// frozenOwner is a cache that shows one version of an owner.
+type frozenOwner struct {
+	client.Client
+
+	owner fleet
+}
+
+func (c *frozenOwner) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
+	*obj.(*fleet) = c.owner
+	return nil
+}
+
+// The events of a pass's own writes cause no pass before the one of its status, unless that fails to come.
+func TestAPassWaitsOnceForTheEventOfItsStatus(t *testing.T) {
+	h := newHarness(t)
+	frozen := &frozenOwner{}
+	armaturetest.Eventually(t, time.Minute, func() string {
+		if err := h.client.Get(t.Context(), h.req.NamespacedName, &frozen.owner); err != nil {
+			return err.Error()
+		}
+		return ""
+	})
+	h.client = frozen
+	for i, want := range []int{1, 1, 2} {
+		res, err := h.Reconcile(t.Context(), h.req)
+		if err != nil || h.built != want || i == 1 && res.RequeueAfter != statusEventTimeout {
+			t.Fatalf("after %d calls: %d passes, want %d; %+v, %v", i+1, h.built, want, res, err)
+		}
+	}
+}

@@ -50,6 +50,7 @@ type factWatches struct {
 	mu      sync.Mutex
 	queue   workqueue.TypedRateLimitingInterface[reconcile.Request]
 	targets map[watchTarget]*targetWatch
+	byOwner map[types.NamespacedName][]watchTarget
 }
 
 // watchTarget is what a watch observes: one object, or those that a selector matches.
@@ -92,6 +93,7 @@ func newWatches(ctx context.Context, mgr manager.Manager, changes *changeCounter
 	}
 	return &factWatches{
 		ctx: ctx, cfg: cfg, http: client, mapper: mgr.GetRESTMapper(), scheme: mgr.GetScheme(), targets: map[watchTarget]*targetWatch{}, changes: changes,
+		byOwner: map[types.NamespacedName][]watchTarget{},
 	}, nil
 }
 
@@ -152,7 +154,9 @@ func (w *factWatches) watch(owner types.NamespacedName, s watchTarget) (*targetW
 		}
 		w.targets[s] = f
 	}
-	f.owners[owner] = true
+	if !f.owners[owner] {
+		f.owners[owner], w.byOwner[owner] = true, append(w.byOwner[owner], s)
+	}
 	return f, nil
 }
 
@@ -283,10 +287,14 @@ func (w *factWatches) setTargets(owner types.NamespacedName, keys []watchTarget)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for key, f := range w.targets {
-		if wanted[key] || !f.owners[owner] {
+	before := w.byOwner[owner]
+	delete(w.byOwner, owner)
+	for _, key := range before {
+		if wanted[key] {
+			w.byOwner[owner] = append(w.byOwner[owner], key)
 			continue
 		}
+		f := w.targets[key]
 		delete(f.owners, owner)
 		if len(f.owners) == 0 {
 			f.stop()

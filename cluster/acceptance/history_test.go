@@ -25,7 +25,7 @@ func TestHistory(t *testing.T) {
 	step("status write without no-op guard", func(f *fixture) { f.server.AssertQuiet(f, f.ns, f.ns) })
 	step("env order from map iteration caused endless rolls", func(f *fixture) { f.expect(set, "{.metadata.generation} {..env[*].name}", "1 A B C D E") })
 	step("a Job in extras wedged on the second pass", func(f *fixture) {
-		f.expect("Event", `{.items[?(@.related.name=="c-db-a-init")].reason}`, "Created")
+		f.await("one event names the Job", func() bool { return strings.Count(f.get("Event", "{..message}"), "Job c-db-a-init") == 1 })
 	})
 	step("data PVC warning every pass", func(f *fixture) { f.expect("Event", `{.items[?(@.reason=="ImmutableFieldIgnored")].message}`, "") })
 	step("CRD defaults inside config beat role values", func(f *fixture) {

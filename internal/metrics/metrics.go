@@ -47,10 +47,10 @@ var (
 
 // collectors holds the metrics of all controllers of the process.
 type collectors struct {
-	changes, errors, panics, requests, denied         *prometheus.CounterVec
-	duration                                          *prometheus.HistogramVec
-	condition, since, reasons, blocked, graces        *prometheus.GaugeVec
-	paused, podProblems, contested, permissionMissing *prometheus.GaugeVec
+	changes, errors, panics, requests, denied *prometheus.CounterVec
+	duration                                  *prometheus.HistogramVec
+	permissionMissing                         *prometheus.GaugeVec
+	owners                                    *ownerGauges
 }
 
 func (s Series) counter() *prometheus.CounterVec {
@@ -69,10 +69,9 @@ var sharedCollectors = sync.OnceValue(func() *collectors {
 			Name: Duration.Name, Help: Duration.Help,
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
 		}, Duration.Labels),
-		condition: Condition.gauge(), since: Since.gauge(), reasons: Reason.gauge(), blocked: Blocked.gauge(), graces: Grace.gauge(),
-		paused: Paused.gauge(), podProblems: PodProblem.gauge(), contested: Contested.gauge(), permissionMissing: PermissionMissing.gauge(), denied: Denied.counter(),
+		owners: newOwnerGauges(), permissionMissing: PermissionMissing.gauge(), denied: Denied.counter(),
 	}
-	metrics.Registry.MustRegister(c.changes, c.errors, c.panics, c.requests, c.duration, c.condition, c.since, c.reasons, c.blocked, c.graces, c.paused, c.podProblems, c.contested, c.permissionMissing, c.denied)
+	metrics.Registry.MustRegister(c.changes, c.errors, c.panics, c.requests, c.duration, c.owners, c.permissionMissing, c.denied)
 	return c
 })
 
@@ -92,6 +91,10 @@ type Controller struct {
 // For returns the metrics of a controller for a kind of owners.
 func For(controller, ownerKind string) *Controller {
 	return &Controller{collectors: sharedCollectors(), controller: controller, kind: ownerKind}
+}
+
+func (m *Controller) labelsOf(owner component.Owner) ownerLabels {
+	return ownerLabels{m.controller, m.kind, owner.GetNamespace(), owner.GetName()}
 }
 
 // CountChange counts a write for a component.
@@ -122,15 +125,15 @@ func (m *Controller) SetCondition(owner component.Owner, c metav1.Condition) {
 	if c.Status == metav1.ConditionTrue {
 		value = 1
 	}
-	labels := []string{m.controller, m.kind, owner.GetNamespace(), owner.GetName(), c.Type}
-	m.collectors.condition.WithLabelValues(labels...).Set(value)
-	m.since.WithLabelValues(labels...).Set(float64(c.LastTransitionTime.Unix()))
+	labels := m.labelsOf(owner)
+	m.owners.set(labels, &Condition, value, c.Type)
+	m.owners.set(labels, &Since, float64(c.LastTransitionTime.Unix()), c.Type)
 	switch {
 	case c.Type != component.Ready:
 	case c.Reason == string(condition.Paused):
-		m.paused.WithLabelValues(labels[:4]...).Set(1)
+		m.owners.set(labels, &Paused, 1)
 	default:
-		m.paused.DeleteLabelValues(labels[:4]...)
+		m.owners.remove(labels, "", &Paused)
 	}
 }
 
@@ -146,17 +149,15 @@ type Exported struct {
 func (m *Controller) SetComponent(owner component.Owner, rep component.Report, before metav1.Condition, last Exported, grace time.Duration, now time.Time) Exported {
 	row, _ := condition.Lookup(condition.Reason(rep.Condition.Reason))
 	next := Exported{category: string(row.Category), reason: rep.Condition.Reason, podProblems: rep.PodProblems}
-	labels := []string{m.controller, m.kind, owner.GetNamespace(), owner.GetName(), rep.Name}
+	labels := m.labelsOf(owner)
 	if next.category != last.category || next.reason != last.reason {
-		m.reasons.DeleteLabelValues(append(labels, last.category, last.reason)...)
-		m.reasons.WithLabelValues(append(labels, next.category, next.reason)...).Set(1)
+		m.owners.remove(labels, rep.Name, &Reason)
+		m.owners.set(labels, &Reason, 1, rep.Name, next.category, next.reason)
 	}
 	if !slices.Equal(last.podProblems, next.podProblems) {
-		for _, p := range last.podProblems {
-			m.podProblems.DeleteLabelValues(append(labels, p.Pod, p.Container, p.Reason)...)
-		}
+		m.owners.remove(labels, rep.Name, &PodProblem)
 		for _, p := range next.podProblems {
-			m.podProblems.WithLabelValues(append(labels, p.Pod, p.Container, p.Reason)...).Set(1)
+			m.owners.set(labels, &PodProblem, 1, rep.Name, p.Pod, p.Container, p.Reason)
 		}
 	}
 	if rep.Blocked || row.Category == condition.CategoryPrecondition {
@@ -171,14 +172,14 @@ func (m *Controller) SetComponent(owner component.Owner, rep component.Report, b
 		default:
 			next.Blocked = now
 		}
-		m.blocked.WithLabelValues(labels...).Set(float64(next.Blocked.Unix()))
+		m.owners.set(labels, &Blocked, float64(next.Blocked.Unix()), rep.Name)
 	} else {
-		m.blocked.DeleteLabelValues(labels...)
+		m.owners.remove(labels, rep.Name, &Blocked)
 	}
 	if grace > 0 && row.Graded {
-		m.graces.WithLabelValues(labels...).Set(float64(rep.Condition.LastTransitionTime.Add(grace).Unix()))
+		m.owners.set(labels, &Grace, float64(rep.Condition.LastTransitionTime.Add(grace).Unix()), rep.Name)
 	} else {
-		m.graces.DeleteLabelValues(labels...)
+		m.owners.remove(labels, rep.Name, &Grace)
 	}
 	return next
 }
@@ -190,7 +191,7 @@ func CountDeniedRequest(controller, verb, group, resource string) {
 
 // ResetMissingPermissions deletes the series of all missing permissions.
 func (m *Controller) ResetMissingPermissions() {
-	m.deleteSeries(prometheus.Labels{}, m.permissionMissing)
+	m.permissionMissing.DeletePartialMatch(prometheus.Labels{"controller": m.controller, "owner_kind": m.kind})
 }
 
 // AddMissingPermission exports the verbs, separated by spaces, that the controller may not use on a resource.
@@ -202,39 +203,32 @@ func (m *Controller) AddMissingPermission(group, resource, verbs string) {
 
 // SetContested exports whether a report notes a fight over an object.
 func (m *Controller) SetContested(owner component.Owner, rep component.Report) {
-	labels := []string{m.controller, m.kind, owner.GetNamespace(), owner.GetName(), rep.Name}
+	labels := m.labelsOf(owner)
 	if slices.ContainsFunc(rep.Notes, func(n component.Note) bool { return n.Reason == "Contested" }) {
-		m.contested.WithLabelValues(labels...).Set(1)
+		m.owners.set(labels, &Contested, 1, rep.Name)
 	} else {
-		m.contested.DeleteLabelValues(labels...)
+		m.owners.remove(labels, rep.Name, &Contested)
 	}
 }
 
 // DeleteComponent deletes the series of a component that no longer exists.
 func (m *Controller) DeleteComponent(owner component.Owner, name string) {
-	m.deleteSeries(prometheus.Labels{"namespace": owner.GetNamespace(), "name": owner.GetName(), "component": name}, m.reasons, m.blocked, m.graces, m.podProblems, m.contested)
+	m.owners.remove(m.labelsOf(owner), name, &Reason, &Blocked, &Grace, &PodProblem, &Contested)
 }
 
 // DeleteCondition deletes the series of a condition that no component has any longer.
 func (m *Controller) DeleteCondition(owner component.Owner, conditionType string) {
-	m.deleteSeries(prometheus.Labels{"namespace": owner.GetNamespace(), "name": owner.GetName(), "condition": conditionType}, m.collectors.condition, m.since)
+	m.owners.remove(m.labelsOf(owner), conditionType, &Condition, &Since)
 }
 
 // DeleteOwner deletes the series of an owner that is gone.
 func (m *Controller) DeleteOwner(owner types.NamespacedName) {
-	m.deleteSeries(prometheus.Labels{"namespace": owner.Namespace, "name": owner.Name}, m.collectors.condition, m.since, m.reasons, m.blocked, m.graces, m.paused, m.podProblems, m.contested)
+	m.owners.removeOwner(ownerLabels{m.controller, m.kind, owner.Namespace, owner.Name})
 }
 
 // DeleteAll deletes the series of all owners. An instance that has lost its lease does not
 // observe them any more.
 func (m *Controller) DeleteAll() {
-	m.deleteSeries(prometheus.Labels{}, m.collectors.condition, m.since, m.reasons, m.blocked, m.graces, m.paused, m.podProblems, m.contested, m.permissionMissing)
-}
-
-// deleteSeries deletes the series of the controller that have the labels.
-func (m *Controller) deleteSeries(labels prometheus.Labels, from ...*prometheus.GaugeVec) {
-	labels["controller"], labels["owner_kind"] = m.controller, m.kind
-	for _, vec := range from {
-		vec.DeletePartialMatch(labels)
-	}
+	m.owners.removeController(m.controller, m.kind)
+	m.ResetMissingPermissions()
 }
