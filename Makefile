@@ -229,10 +229,14 @@ bench-apply: plane ## what it costs to keep objects as desired, beside other way
 	go build -C bench -o ../bin/bench-apply ./apply
 	bin/bench-apply -plane bin/plane $(FLAGS)
 
-.PHONY: bench-component
-bench-component: plane ## what a pass, an owner and two thousand owners cost, beside an operator by hand: six minutes
+.PHONY: bench-component bench-fleet bench-scale bench-flux
+bench-component: ## what one owner and its passes cost, beside an operator by hand: three minutes
+bench-fleet: ## what a thousand new owners cost, beside that operator: two minutes
+bench-scale: ## heap, restart and rest with 500 to 10,000 owners: ten minutes
+bench-flux: ## a thousand applications of four objects, beside fluxcd/pkg/ssa: six minutes
+bench-component bench-fleet bench-scale bench-flux: plane
 	go build -C bench -o ../bin/bench-component ./component
-	bin/bench-component -plane bin/plane $(FLAGS)
+	bin/bench-component -plane bin/plane -table $(@:bench-%=%) $(FLAGS)
 
 .PHONY: bench-cluster
 bench-cluster: plane ## what a hundred product clusters cost, beside an operator on operator-go

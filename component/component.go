@@ -77,6 +77,12 @@ type Component struct {
 	Status        func() any     // returns the fields of the owner's status that the component reports beside its condition; nil for none. See [Report].Status
 	Err           error          // why the component could not be built: the pass ignores its resources, and the other components go on
 
+	// Independent says that the component and its independent neighbours need no order among them, so
+	// that the first pass can create their objects at the same time. Each keeps the order of its own
+	// resources. It has no effect with prerequisites, or unless all resources are managed objects
+	// without Tracked, Shared, Drain, GenerateOnce and RestartOnConfigChange.
+	Independent bool
+
 	// Reword is for an API that has its own names for reasons and events. It gets the report of
 	// each pass, and returns the reason to show and further notes, which only become events. A
 	// reason is ignored unless it is registered with the status that the condition has.
@@ -168,6 +174,10 @@ type Env struct {
 	// included. Two passes with the same inputs should render the same objects; the applier slows
 	// down writes that differ all the same, and reports them. Empty means unknown.
 	Inputs string
+
+	// Owned is what the applier's Owned has returned for this pass, if the caller has that already. Nil
+	// means that the pass asks the applier.
+	Owned []object.Object
 
 	// DriverCache holds what the drivers of one owner remember between passes. A restart loses it.
 	// Nil means that they remember nothing.

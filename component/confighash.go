@@ -4,10 +4,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -182,16 +182,37 @@ func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, c
 	if ref.Kind == "Secret" {
 		salt = string(live.GetUID())
 	}
+	var quoted []byte
 	for _, field := range dataFields {
 		values, _ := tree[field].(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(values)) {
 			if counts(name) {
-				value, _ := values[name].(string)                     // an empty one may be nil
-				_, _ = fmt.Fprintf(hash, "%q%q%q", salt, name, value) // a hash never fails to write
+				value, _ := values[name].(string) // an empty one may be nil
+				quoted = appendQuoted(appendQuoted(appendQuoted(quoted[:0], salt), name), value)
+				_, _ = hash.Write(quoted) // a hash never fails to write
 			}
 		}
 	}
 	return nil
+}
+
+// appendQuoted is [strconv.AppendQuote], but several times faster for lines of ASCII. Any other encoding
+// would change the hash, and so restart all pods.
+func appendQuoted(to []byte, text string) []byte {
+	out := append(slices.Grow(to, len(text)+len(text)/8), '"')
+	for i := range len(text) {
+		switch c := text[i]; {
+		case c == '\n':
+			out = append(out, '\\', 'n')
+		case c == '"' || c == '\\':
+			out = append(out, '\\', c)
+		case c >= ' ' && c <= '~':
+			out = append(out, c)
+		default:
+			return strconv.AppendQuote(to, text)
+		}
+	}
+	return append(out, '"')
 }
 
 // dropMetadata leaves the values of a ConfigMap or Secret. Its managed fields are slow to convert.

@@ -1,6 +1,7 @@
 package component
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -114,5 +115,25 @@ func TestDrain(t *testing.T) {
 	}
 	if _, there := c.owned[c.key(config("old"))]; !there {
 		t.Error("what could not be drained is deleted")
+	}
+}
+
+// The check before the first write must not fix an object's content before optional data is extracted.
+func TestOptionalDataReachesTheObject(t *testing.T) {
+	c := newCluster(t)
+	source := resource.Manage(config("a")).Extract(resource.Into(cell, func(*corev1.ConfigMap) (string, bool) { return "db", true }))
+	Run(t.Context(), c.env(noon), newShop(), []Component{with("web", source, enriched("b"))})
+	if got, want := c.show("ConfigMap b"), " data=map[address:db known:true]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestConfigValuesAreQuotedAsByFmt(t *testing.T) {
+	for c := range 256 {
+		for _, text := range []string{"a=b\n" + string([]byte{byte(c)}), string(rune(c)) + `"\`} {
+			if got, want := string(appendQuoted([]byte("x"), text)), fmt.Sprintf("x%q", text); got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		}
 	}
 }

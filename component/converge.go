@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/condition"
 	"github.com/armature-go/armature/kind"
@@ -61,20 +63,46 @@ func (r *componentRun) checkContent() (err error) {
 			}
 			break
 		}
-		obj, err := e.render()
-		if err != nil {
-			continue
-		}
-		tree, err := object.Tree(r.pass.env.Scheme, obj)
-		if err == nil {
-			err = r.pass.env.Kinds.CheckExpiry(e.key.GVK, tree)
-		}
-		if err != nil {
+		if err := r.prepare(&r.entries[i]); err != nil {
 			problems = append(problems, e.explainPayloadError(err))
 		}
-		r.entries[i].rendered, r.entries[i].tree = obj, tree
 	}
 	return errors.Join(problems...)
+}
+
+// prepare renders an object and checks its content. An object that the applier finds unchanged has been
+// checked before, and needs no apply.
+func (r *componentRun) prepare(e *entry) (err error) {
+	if e.rendered, err = e.render(); err != nil {
+		return nil //nolint:nilerr // it counts when the resource has its turn
+	}
+	p := r.pass
+	if applier, ok := p.env.Applier.(*apply.Applier); ok && !e.RestartOnConfigChange { // the hash of its configuration is not known yet
+		var unchanged bool
+		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, p.owned[e.key], e.applyOptions(p.env))
+		if unchanged && isUnstructured(e.rendered) == isUnstructured(p.owned[e.key]) {
+			live, err := p.liveForRules(e)
+			e.applied = &applied{apply.Result{Op: object.OpNone, Live: live}, err}
+			return nil
+		}
+	}
+	if e.tree, err = object.Tree(p.env.Scheme, e.rendered); err != nil {
+		return err
+	}
+	return p.env.Kinds.CheckExpiry(e.key.GVK, e.tree)
+}
+
+// liveForRules returns the live object of a resource: a copy if a rule gets it, which might change it.
+func (p *pass) liveForRules(e *entry) (object.Object, error) {
+	if e.Extract == nil && e.Health == nil && p.env.Kinds.Find(e.key.GVK).Health == nil {
+		return p.owned[e.key], nil
+	}
+	return p.liveCopy(e.key)
+}
+
+func isUnstructured(obj object.Object) bool {
+	_, ok := obj.(runtime.Unstructured)
+	return ok
 }
 
 // assess sets the condition that follows from the state of the objects and from the error, if any,
@@ -118,7 +146,9 @@ type visited struct {
 func (r *componentRun) reconcileResources(ctx context.Context) visited {
 	var w visited
 	holder := "" // the object that holds back the following ones
-	for i, e := range r.entries {
+	for i := range r.entries {
+		r.createIndependent(ctx, r.entries[i:])
+		e := r.entries[i]
 		if !e.shouldConverge() && e.Mode != resource.ModeObserve {
 			continue
 		}
@@ -264,7 +294,7 @@ func (r *componentRun) applyResource(ctx context.Context, e entry) (object.Objec
 		return nil, "", err
 	}
 	options := e.applyOptions(r.pass.env)
-	options.Tree = e.tree
+	options.Tree, options.Digest = e.tree, e.digest
 	res, err := r.applyObject(ctx, e, desired, options)
 	if err != nil {
 		return nil, "", e.waitForController(e.explainPayloadError(r.recordContest(err)))
@@ -286,7 +316,7 @@ func (r *componentRun) applyObject(ctx context.Context, e entry, desired object.
 	}
 	options.Secrets.AddSecret(desired)
 	r.pass.addGeneratedSecrets(e)
-	res, err := r.pass.env.Applier.Apply(ctx, r.pass.owner, r.component.Name, desired, options)
+	res, err := r.callApplier(ctx, e, desired, options)
 	if err == nil && !object.IsNil(res.Live) {
 		options.Secrets.AddSecret(res.Live)
 	}

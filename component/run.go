@@ -8,6 +8,7 @@ import (
 	"maps"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,11 +45,9 @@ func (p *pass) runComponents(ctx context.Context, components []Component) Result
 		p.appliedConfig = map[object.Key]apply.Result{}
 	}
 	var res Result
-	for _, c := range components {
-		previous, _ := condition.Find(*owner.Conditions(), c.Condition)
-		p.clampTransitionTime(previous)
-		report := p.runComponent(ctx, c)
+	for c, report := range p.runInOrder(ctx) {
 		if p.readOnly {
+			previous, _ := condition.Find(*owner.Conditions(), c.Condition)
 			report.Condition.ObservedGeneration = cmp.Or(previous.ObservedGeneration, owner.GetGeneration())
 		}
 		condition.Set(owner.Conditions(), report.Condition, metav1.NewTime(env.now()))
@@ -132,6 +131,8 @@ type pass struct {
 	appliedConfig map[object.Key]apply.Result // ConfigMaps and Secrets that the pass has applied; nil if no workload restarts with them
 	statusFields  map[string]string           // field of the owner's status → component that reports it
 
+	turn *sync.Mutex // held by the one component that runs while others wait for the server; nil unless several run together
+
 	planner          *apply.Planner // nil unless the pass is a plan
 	finalizerPlanned bool           // the plan has the operator's finalizer already
 }
@@ -158,12 +159,16 @@ type entry struct {
 	key      object.Key
 	rendered object.Object  // the desired object, if it was rendered before the first write; else nil
 	tree     map[string]any // of rendered
+	digest   string         // of rendered, for the applier
+	applied  *applied       // nil unless the result of the apply is known before the resource has its turn
 	driven   *Driven        // nil for an object
 }
 
 // runComponent takes one component through the pass. It reports a panic in the component's code as
 // its error.
 func (p *pass) runComponent(ctx context.Context, c Component) (report Report) {
+	previous, _ := condition.Find(*p.owner.Conditions(), c.Condition)
+	p.clampTransitionTime(previous)
 	start := p.env.now()
 	ctx, span := startSpan(ctx, "component "+c.Name, spanComponent.String(c.Name))
 	r := &componentRun{pass: p, component: c, report: Report{Name: c.Name, Started: p.hasStarted(c)}}

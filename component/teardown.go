@@ -89,10 +89,12 @@ func newPass(ctx context.Context, env Env, owner Owner) (*pass, error) {
 }
 
 // loadOwned lists the objects of the owner.
-func (p *pass) loadOwned(ctx context.Context) error {
-	owned, err := p.env.Applier.Owned(ctx, p.owner, p.env.Owns)
-	if err != nil {
-		return err
+func (p *pass) loadOwned(ctx context.Context) (err error) {
+	owned := p.env.Owned
+	if owned == nil {
+		if owned, err = p.env.Applier.Owned(ctx, p.owner, p.env.Owns); err != nil {
+			return err
+		}
 	}
 	p.owned, p.statusFields = make(map[object.Key]object.Object, len(owned)), map[string]string{}
 	for _, obj := range owned {

@@ -13,6 +13,7 @@ import (
 // something before it is blocked or has failed, and what comes after it goes on although
 // it is blocked or has failed. It waits for the data that its mutations use, and for its
 // guards. Without this option order is a dependency, whether or not data is used.
+// Independent objects that follow each other may be created at the same time.
 func (m *Managed[T]) Independent() *Managed[T] {
 	m.independent = true
 	return m

@@ -72,7 +72,7 @@ func TestSmallest(t *testing.T) {
 		}
 		objects := row.Objects * row.Passes
 		want := map[string]measure.Requests{ // for every row of a contender that is not listed with its phase
-			"armature, first apply":    {Reads: 12, Writes: 12},
+			"armature, first apply":    {Writes: 12},
 			"armature, at rest":        {},
 			"armature, status churn":   {},
 			"armature, foreign churn":  {},

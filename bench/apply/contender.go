@@ -36,7 +36,7 @@ type entry struct {
 var contenders = []entry{
 	{
 		name: "armature", slug: "armature", module: "github.com/armature-go/armature",
-		settings: "apply.Applier; reads from a typed cache with apply.Transform; first contacts read live",
+		settings: "apply.Applier; reads from a typed cache with apply.Transform",
 		cached:   true, prepare: newArmature,
 	},
 	{

@@ -5,9 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
+	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/bench/measure"
@@ -15,12 +19,14 @@ import (
 
 // settings are the numbers of a run.
 type settings struct {
-	Full   int           `json:"fullPasses"`
-	Rest   int           `json:"passesAtRest"`
-	Stages int           `json:"passesTakenApart"`
-	Owners int           `json:"ownersInAStep"`
-	Steps  int           `json:"steps"`
-	Calm   time.Duration `json:"calmNanoseconds"` // how long an operator sends nothing before it is taken to be done
+	Full      int           `json:"fullPasses"`
+	Rest      int           `json:"passesAtRest"`
+	Creations int           `json:"creations"`
+	Owners    sizes         `json:"owners"`
+	Table     string        `json:"table"`
+	Profiles  string        `json:"-"` // directory; empty for none
+	Workers   int           `json:"workers"`
+	Calm      time.Duration `json:"calmNanoseconds"` // how long an operator sends nothing before it is taken to be done
 }
 
 // row is what one contender did in one phase. Numbers are totals.
@@ -44,18 +50,18 @@ type step struct {
 
 	All  int    `json:"all"` // owners there are after it
 	Heap uint64 `json:"heapBytes"`
+
+	Restart *restart `json:"restart,omitempty"` // only in the table scale
 }
 
 // outcome is all about one contender.
 type outcome struct {
-	Contender string   `json:"contender"`
-	Version   string   `json:"version"`
-	Settings  string   `json:"settings"`
-	Rows      []row    `json:"rows"` // one owner
-	Stages    []stages `json:"stages,omitempty"`
-	Apart     int64    `json:"requestsOfPassesTakenApart"`
-	Empty     uint64   `json:"heapBytesWithoutOwners"`
-	Fleet     []step   `json:"fleet"` // many owners
+	Contender string `json:"contender"`
+	Version   string `json:"version"`
+	Settings  string `json:"settings"`
+	Rows      []row  `json:"rows"` // one owner
+	Empty     uint64 `json:"heapBytesWithoutOwners"`
+	Fleet     []step `json:"fleet"` // many owners
 }
 
 // bench runs contenders against one plane.
@@ -63,7 +69,7 @@ type bench struct {
 	plane    *measure.Plane
 	settings settings
 	audit    *measure.AuditLog
-	client   client.Client
+	client   client.WithWatch
 	log      io.Writer
 }
 
@@ -110,10 +116,10 @@ func (s *subject) ask(q question) (answer, error) {
 
 // until asks how the process stands until that is enough. It gives up only on what has
 // hung.
-func (s *subject) until(ctx context.Context, what string, enough func(answer) (bool, error)) error {
+func (s *subject) until(ctx context.Context, what string, level detail, enough func(answer) (bool, error)) error {
 	deadline := time.Now().Add(15 * measure.Patience)
 	for {
-		a, err := s.ask(question{Do: doUsage})
+		a, err := s.ask(question{Detail: level})
 		if err != nil {
 			return err
 		}
@@ -136,7 +142,7 @@ const pause = 20 * time.Millisecond
 // quiet waits until a number has not moved for a while.
 func (s *subject) quiet(ctx context.Context, d time.Duration, number func(answer) int64) error {
 	last, since := int64(-1), time.Now()
-	return s.until(ctx, "quiet", func(a answer) (bool, error) {
+	return s.until(ctx, "quiet", withTraffic, func(a answer) (bool, error) {
 		if n := number(a); n != last {
 			last, since = n, time.Now()
 		}
@@ -146,7 +152,7 @@ func (s *subject) quiet(ctx context.Context, d time.Duration, number func(answer
 
 // up waits until an operator watches what it has to.
 func (s *subject) up(ctx context.Context) error {
-	if err := s.until(ctx, "watches", func(a answer) (bool, error) { return watching(a) > 0, nil }); err != nil {
+	if err := s.until(ctx, "watches", withTraffic, func(a answer) (bool, error) { return watching(a) > 0, nil }); err != nil {
 		return err
 	}
 	return s.quiet(ctx, time.Second, watching)
@@ -161,7 +167,11 @@ func watching(a answer) int64 { return a.Moved.Watches }
 func (s *subject) phase(ctx context.Context, name string, rest time.Duration, during func() error) (row, error) {
 	fmt.Fprintf(s.log, "%s: %s\n", s.order.Contender, name)
 	fail := func(err error) (row, error) { return row{}, fmt.Errorf("%s: %w", name, err) }
-	before, err := s.ask(question{Do: doUsage})
+	usage := question{Detail: withAllocations}
+	if dir := s.settings.Profiles; dir != "" {
+		usage.Profile = filepath.Join(dir, s.order.Contender+"-"+strings.ReplaceAll(name, " ", "-"))
+	}
+	before, err := s.ask(usage)
 	if err != nil {
 		return fail(err)
 	}
@@ -173,7 +183,7 @@ func (s *subject) phase(ctx context.Context, name string, rest time.Duration, du
 	if err := s.quiet(ctx, rest, sent); err != nil {
 		return fail(err)
 	}
-	after, err := s.ask(question{Do: doUsage})
+	after, err := s.ask(usage)
 	if err != nil {
 		return fail(err)
 	}
@@ -189,13 +199,11 @@ func (s *subject) phase(ctx context.Context, name string, rest time.Duration, du
 	return r, nil
 }
 
-// run takes one contender through everything.
+// run takes one contender through the table.
 func (b *bench) run(ctx context.Context, c contender) (outcome, error) {
 	out := outcome{Contender: c.name, Version: measure.VersionOf(c.module), Settings: c.settings}
-	for _, part := range []func(context.Context, contender, *outcome) error{b.one, b.apart, b.fleet} {
-		if err := part(ctx, c, &out); err != nil {
-			return out, fmt.Errorf("running %s: %w", c.name, err)
-		}
+	if err := tables[b.settings.Table].measure(b, ctx, c, &out); err != nil {
+		return out, fmt.Errorf("running %s: %w", c.name, err)
 	}
 	for i := range out.Rows {
 		out.Rows[i].Contender = c.name
@@ -206,10 +214,13 @@ func (b *bench) run(ctx context.Context, c contender) (outcome, error) {
 	return out, nil
 }
 
-// with runs an operator while do works with it.
+// with runs an operator in its namespace while do works with it.
 func (b *bench) with(ctx context.Context, o order, do func(*subject) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	if err := b.client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.Namespace}}); client.IgnoreAlreadyExists(err) != nil {
+		return err
+	}
 	s, err := b.start(ctx, o)
 	if err != nil {
 		return err
@@ -222,5 +233,5 @@ func (b *bench) with(ctx context.Context, o order, do func(*subject) error) erro
 }
 
 func (b *bench) order(c contender, namespace string) order {
-	return order{Contender: c.slug, Kubeconfig: b.plane.Kubeconfig, Namespace: namespace}
+	return order{Contender: c.slug, Kubeconfig: b.plane.Kubeconfig, Namespace: namespace, Workers: b.settings.Workers}
 }

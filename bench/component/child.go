@@ -1,11 +1,18 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math/big"
+	"os"
+	"runtime"
+	"runtime/pprof"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -19,7 +26,7 @@ type order struct {
 	Kubeconfig string        `json:"kubeconfig"`
 	Namespace  string        `json:"namespace"`
 	Resync     time.Duration `json:"resync"`
-	Stages     bool          `json:"stages"` // put passes together, and run no operator
+	Workers    int           `json:"workers"`
 }
 
 // version of the operators, in their user agents.
@@ -27,35 +34,52 @@ const version = "bench"
 
 func (o order) name() string { return "bench-" + o.Contender }
 
-func (o order) userAgent() string {
-	if o.Stages {
-		return o.name() + "-stages/" + version
-	}
-	return o.name() + "/" + version
-}
+func (o order) userAgent() string { return o.name() + "/" + version }
 
-// What the parent asks of an operator's process.
+// detail says how much an answer has. Each level adds to the one before, and disturbs the operator more.
+type detail int
+
 const (
-	doUsage  = "usage"
-	doHeap   = "heap"   // what is in use after a collection, besides
-	doStages = "stages" // so many passes taken apart
+	withTraffic detail = iota
+	withPasses
+	withAllocations
+	withHeap
 )
 
 type question struct {
-	Do    string `json:"do"`
-	Count int    `json:"count,omitempty"`
+	Detail  detail `json:"detail"`
+	Profile string `json:"profile,omitempty"` // begin profiles with this prefix or, the second time, end them
 }
 
-// answer says how the process stands.
+// answer says what the process has done since it began.
 type answer struct {
 	Error   string        `json:"error,omitempty"`
-	Passes  int           `json:"passes"`  // since it began
-	Time    time.Duration `json:"time"`    // in them
-	CPU     time.Duration `json:"cpu"`     // of the process, user and system
-	Mallocs uint64        `json:"mallocs"` // but for those of answers
+	Built   int           `json:"built"` // different owners
+	Passes  int           `json:"passes"`
+	Time    time.Duration `json:"time"` // in them
+	CPU     time.Duration `json:"cpu"`  // user and system
+	Mallocs uint64        `json:"mallocs"`
 	Moved   measure.Moved `json:"moved"`
-	Heap    uint64        `json:"heap,omitempty"`
-	Stages  []stages      `json:"stages,omitempty"`
+	Heap    uint64        `json:"heap,omitempty"` // in use after a collection
+}
+
+// built has the numbers of the owners whose objects this process has built.
+var built numberSet
+
+// numberSet takes one bit for each number, so that it does not show in the heap.
+type numberSet struct {
+	mu   sync.Mutex
+	bits big.Int
+	size atomic.Int64
+}
+
+func (s *numberSet) add(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.bits.Bit(n) == 0 {
+		s.bits.SetBit(&s.bits, n, 1)
+		s.size.Add(1)
+	}
 }
 
 // serve is the process of an operator: it runs and answers questions until there are
@@ -79,7 +103,7 @@ func serve(ctx context.Context, in io.Reader, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		a, err := p.answer(ctx, q)
+		a, err := p.answer(q)
 		if err != nil {
 			a.Error = err.Error()
 		}
@@ -93,8 +117,7 @@ func serve(ctx context.Context, in io.Reader, out io.Writer) error {
 type process struct {
 	traffic *measure.Traffic
 	ended   chan error // what the operator ended with, which it should not
-	apart   *apart     // nil but for stages
-	own     uint64     // allocations in answers, which are not the operator's
+	profile *os.File   // of the CPU; nil unless one is being written
 }
 
 func begin(ctx context.Context, o order) (*process, error) {
@@ -104,10 +127,6 @@ func begin(ctx context.Context, o order) (*process, error) {
 	}
 	p := &process{traffic: &measure.Traffic{}, ended: make(chan error, 1)}
 	cfg.Wrap(p.traffic.Wrap)
-	if o.Stages {
-		p.apart, err = newApart(ctx, o, cfg)
-		return p, err
-	}
 	c, ok := find(o.Contender)
 	if !ok {
 		return nil, fmt.Errorf("there is no contender %q", o.Contender)
@@ -116,27 +135,42 @@ func begin(ctx context.Context, o order) (*process, error) {
 	return p, nil
 }
 
-func (p *process) answer(ctx context.Context, q question) (answer, error) {
+func (p *process) answer(q question) (answer, error) {
 	select {
 	case err := <-p.ended:
 		return answer{}, fmt.Errorf("the operator has ended: %w", err)
 	default:
 	}
-	before := measure.Allocations()
-	a := answer{CPU: measure.CPUTime(), Moved: p.traffic.Read(), Mallocs: before - p.own}
-	defer func() { p.own += measure.Allocations() - before }()
+	a := answer{CPU: measure.CPUTime(), Moved: p.traffic.Read(), Built: int(built.size.Load())}
 	var err error
-	if a.Passes, a.Time, err = measure.Passes(); err != nil {
-		return a, err
+	if q.Detail >= withPasses {
+		a.Passes, a.Time, err = measure.Passes()
 	}
-	switch q.Do {
-	case doUsage:
-	case doHeap:
+	if q.Detail >= withAllocations {
+		var stats runtime.MemStats // exact, unlike measure.Allocations, but it stops the world
+		runtime.ReadMemStats(&stats)
+		a.Mallocs = stats.Mallocs
+	}
+	if q.Detail >= withHeap {
 		a.Heap = measure.HeapInUse()
-	case doStages:
-		a.Stages, err = p.apart.measure(ctx, q.Count)
-	default:
-		err = fmt.Errorf("there is no answer to %q", q.Do)
+	}
+	if q.Profile != "" {
+		err = errors.Join(err, p.toggleProfile(q.Profile))
 	}
 	return a, err
+}
+
+// toggleProfile begins a CPU profile, or ends it and writes one of the heap.
+func (p *process) toggleProfile(prefix string) (err error) {
+	if p.profile == nil {
+		if p.profile, err = os.Create(prefix + ".cpu"); err != nil {
+			return err
+		}
+		return pprof.StartCPUProfile(p.profile)
+	}
+	pprof.StopCPUProfile()
+	err, p.profile = p.profile.Close(), nil
+	runtime.GC()
+	var heap bytes.Buffer
+	return errors.Join(err, pprof.WriteHeapProfile(&heap), os.WriteFile(prefix+".heap", heap.Bytes(), 0o644))
 }

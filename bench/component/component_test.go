@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -34,62 +35,60 @@ func program(t *testing.T) string {
 	return path
 }
 
-// The whole benchmark at its smallest. It says nothing about speed; the counts of
-// Armature are judged by the program itself.
+// Each table at its smallest. This says nothing about speed; the program itself judges Armature's counts.
 func TestSmallest(t *testing.T) {
-	const begin, end = "<!-- bench-component: written by make bench-component, begin -->\n", "<!-- bench-component: end -->\n"
-	dir := t.TempDir()
-	out, doc := filepath.Join(dir, "out", "component.json"), filepath.Join(dir, "doc.md")
-	if err := os.WriteFile(doc, []byte("before\n"+begin+"old\n"+end+"after\n"), 0o600); err != nil {
-		t.Fatal(err)
+	for name, tt := range map[string]struct {
+		flags string
+		rows  []string
+	}{
+		"component": {"-only independent,update -creations 1 -full 3 -rest 3", []string{"armature (independent) | first creation", "armature (independent) | at rest", "create-or-update (guarded) | one field changed"}},
+		"scale":     {"-owners 5,10", []string{"5", "10"}},
+		"flux":      {"-owners 5 -only flux,armature", []string{"fluxcd-ssa | 5", "armature | 5"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			begin, end := "before\n<!-- bench-"+name+": written by make bench-"+name+", begin -->\n", "<!-- bench-"+name+": end -->\nafter\n"
+			out, doc := filepath.Join(t.TempDir(), "out", "results.json"), filepath.Join(t.TempDir(), "doc.md")
+			if err := os.WriteFile(doc, []byte(begin+"old\n"+end), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			var stderr strings.Builder
+			args := append(strings.Fields(tt.flags), "-table", name, "-plane", program(t), "-out", out, "-doc", doc, "-calm", "1s")
+			if code := run(t.Context(), args, nil, io.Discard, &stderr); code != 0 {
+				t.Fatalf("exit code %d, %s", code, stderr.String())
+			}
+			checkResults(t, out)
+			written, _ := os.ReadFile(doc)
+			for _, want := range tt.rows {
+				if got := string(written); !strings.HasPrefix(got, begin) || !strings.HasSuffix(got, end) || strings.Contains(got, "\nold\n") || !strings.Contains(got, "\n| "+want+" |") {
+					t.Errorf("want a row %q in place of the old text:\n%s", want, got)
+				}
+			}
+		})
 	}
-	var stdout, stderr strings.Builder
-	args := []string{"-plane", program(t), "-out", out, "-doc", doc, "-full", "3", "-rest", "3", "-stages", "3", "-owners", "2", "-steps", "2", "-calm", "2s"}
-	if code := run(t.Context(), args, nil, &stdout, &stderr); code != 0 {
-		t.Fatalf("exit code %d, %s", code, stderr.String())
-	}
-	text, err := os.ReadFile(out)
-	if err != nil {
-		t.Fatal(err)
-	}
+}
+
+// checkResults checks that each contender has made passes, and has written all objects.
+func checkResults(t *testing.T, file string) {
+	t.Helper()
 	var r report
-	if err := json.Unmarshal(text, &r); err != nil {
+	text, err := os.ReadFile(file)
+	if err := errors.Join(err, json.Unmarshal(text, &r)); err != nil {
 		t.Fatal(err)
 	}
 	t.Attr("apiserver", r.Machine.Kubernetes)
-	if len(r.Contenders) != len(contenders) {
-		t.Fatalf("%d contenders, want %d", len(r.Contenders), len(contenders))
-	}
 	for _, o := range r.Contenders {
-		var phases []string
+		for _, s := range o.Fleet {
+			o.Rows = append(o.Rows, s.row)
+		}
 		for _, w := range o.Rows {
-			phases = append(phases, w.Phase)
 			if w.Passes < 1 || w.Time <= 0 {
 				t.Errorf("%s: %s: %d passes in %s", o.Contender, w.Phase, w.Passes, w.Time)
 			}
-		}
-		want := []string{phaseCreate, phaseFull, phaseField, phaseRestart, phaseRest, phaseRestart, phaseRest}
-		if got := strings.Join(phases, ", "); got != strings.Join(want, ", ") {
-			t.Fatalf("%s: phases %s", o.Contender, got)
-		}
-		if len(o.Fleet) != 2 || o.Fleet[1].All != 4 || o.Empty == 0 {
-			t.Errorf("%s: %d steps to %+v from %d bytes", o.Contender, len(o.Fleet), o.Fleet, o.Empty)
-		}
-		for _, w := range []row{o.Rows[0], o.Fleet[0].row, o.Fleet[1].row} {
-			if q := w.Requests; q.Writes != w.Owners*w.Objects || q.StatusWrites < w.Owners {
+			if q := w.Requests; (w.Phase == phaseCreate || w.Phase == phaseGrow) && (q.Writes < w.Owners*w.Objects || q.StatusWrites < w.Owners) {
 				t.Errorf("%s: %s: %+v for %d owners", o.Contender, w.Phase, q, w.Owners)
 			}
 		}
-	}
-	if got := r.Contenders[0].Stages; len(got) != 2 || got[0].Passes != 3 || got[0].Hash <= 0 || got[1].Decide <= 0 {
-		t.Errorf("passes taken apart: %+v", got)
-	}
-	written, err := os.ReadFile(doc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := string(written); !strings.HasPrefix(got, "before\n"+begin) || !strings.HasSuffix(got, end+"after\n") || strings.Contains(got, "\nold\n") || !strings.Contains(got, "| armature | 1 × 20 | first creation |") {
-		t.Errorf("the document is now:\n%s", got)
 	}
 }
 
@@ -100,7 +99,7 @@ func TestJudge(t *testing.T) {
 		return outcome{
 			Contender: "armature",
 			Rows: []row{
-				{Phase: phaseCreate, Owners: 1, Passes: 3, Requests: measure.Requests{Reads: 20, Writes: 20, StatusWrites: 2, Events: 24}},
+				{Phase: phaseCreate, Owners: 1, Passes: 3, Requests: measure.Requests{Writes: 20, StatusWrites: 2, Events: 2}},
 				{Phase: phaseFull, Owners: 1, Passes: 5},
 				{Phase: phaseField, Owners: 1, Passes: 2, Requests: measure.Requests{Writes: 1, StatusWrites: 1}, Changed: 1},
 				{Phase: phaseRestart, Owners: 1, Passes: 1},
@@ -108,7 +107,7 @@ func TestJudge(t *testing.T) {
 				{Phase: phaseRestart, Owners: 3, Passes: 3},
 				{Phase: phaseRest, Owners: 3, Passes: 6},
 			},
-			Fleet: []step{{row: row{Owners: 3, Objects: 4, Requests: measure.Requests{Reads: 12, Writes: 12, StatusWrites: 6}}, All: 3}},
+			Fleet: []step{{row: row{Owners: 3, Objects: 4, Requests: measure.Requests{Writes: 12, StatusWrites: 6}}, All: 3}},
 		}
 	}
 	cases := []struct {
@@ -117,7 +116,7 @@ func TestJudge(t *testing.T) {
 		want  string
 	}{
 		{"nothing", func(*outcome) {}, ""},
-		{"an object that is written twice", func(o *outcome) { o.Rows[0].Requests.Writes = 21 }, "armature: first creation: {Reads:20 DryRuns:0 Writes:21"},
+		{"an object that is written twice", func(o *outcome) { o.Rows[0].Requests.Writes = 21 }, "armature: first creation: {Reads:0 DryRuns:0 Writes:21"},
 		{"a third status at once", func(o *outcome) { o.Rows[0].Requests.StatusWrites = 3 }, "armature: first creation: 3 status writes, which should be 1 to 2"},
 		{"a third status after a while", func(o *outcome) { o.Rows[0].Requests.StatusWrites, o.Rows[0].Wall = 3, 6*time.Second }, ""},
 		{"no status", func(o *outcome) { o.Rows[0].Requests.StatusWrites = 0 }, "armature: first creation: 0 status writes, which should be 1 to 2"},
@@ -128,7 +127,7 @@ func TestJudge(t *testing.T) {
 		{"another object for one field", func(o *outcome) { o.Rows[2].Changed = 0 }, "armature: one field changed: {Reads:0 DryRuns:0 Writes:1 StatusReads:0 StatusWrites:1 Watches:0 Events:0 Elsewhere:0} and 0 objects changed"},
 		{"a write at restart", func(o *outcome) { o.Rows[5].Requests.Writes = 1 }, "armature: restart of 3 owners: {Reads:0 DryRuns:0 Writes:1"},
 		{"an object that changes at rest", func(o *outcome) { o.Rows[6].Changed = 1 }, "armature: at rest of 3 owners: "},
-		{"a pass taken apart that sends", func(o *outcome) { o.Apart = 1 }, "armature: passes taken apart: 1 requests, where nothing was to do"},
+		{"a write after a restart with many", func(o *outcome) { o.Fleet[0].Restart = &restart{Start: row{Requests: measure.Requests{Writes: 1}}} }, "armature: 3 owners, restart: "},
 		{"an owner more than creation needs", func(o *outcome) { o.Fleet[0].Requests.Reads = 13 }, "armature: 3 owners: {Reads:13 "},
 		{"a third status of many", func(o *outcome) { o.Fleet[0].Requests.StatusWrites = 7 }, "armature: 3 owners: 7 status writes, which should be 3 to 6"},
 	}
@@ -145,7 +144,7 @@ func TestJudge(t *testing.T) {
 }
 
 func TestCommandLine(t *testing.T) {
-	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-steps 0", "-full 0", "-stages 0", "-calm 1"} {
+	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-owners 2,1", "-table none", "-only flux", "-full 0", "-creations 0", "-calm 1"} {
 		if code := run(t.Context(), strings.Fields(args), nil, io.Discard, io.Discard); code != 2 {
 			t.Errorf("%s: exit code %d, want 2", args, code)
 		}

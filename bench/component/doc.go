@@ -1,7 +1,9 @@
-// Command component measures what an operator costs: Armature's, and one written by hand.
+// Command component measures what an operator costs: Armature's, one written by hand, and one on Flux's library.
 //
-//	make bench-component
-//	bin/bench-component -owners 4 -steps 2
+//	make bench-component   one owner of twenty objects
+//	make bench-fleet       many new owners of four objects
+//	make bench-scale       restarts with 500 to 10,000 such owners
+//	make bench-flux        1,000 of them, as in Flux's benchmark
 //
 // It starts a plane with its controllers and simulated nodes, so that workloads become
 // ready as they do in a cluster. Then the operators run one after another, each in a
@@ -11,10 +13,6 @@
 //	  makes or changes owners  ──▶    watches them, works, becomes quiet
 //	  asks how it stands       ──▶    passes, their time, heap
 //	  reads the audit log      ◀──    what it sent, as the server logged it
-//
-// The first phases are about one owner of twenty objects, the last about many owners of
-// four. The stages of a pass are taken apart in one more process, which puts a pass together
-// from the public parts of the library over the same objects.
 //
 // The program exits with 1 if Armature's operator sent something that it need not have
 // sent. It never does so because of time.

@@ -29,28 +29,29 @@ func judge(o outcome, n settings) []string {
 		default:
 			say(fmt.Sprintf("%s of %d owners", r.Phase, r.Owners), rested(r))
 		}
-		if least := map[string]int{phaseFull: n.Full, phaseRest: max(n.Rest, 2*r.Owners), phaseRestart: r.Owners}[r.Phase]; r.Passes < least {
+		if least := map[string]int{phaseFull: n.Full, phaseRest: n.Rest, phaseRestart: r.Owners}[r.Phase]; r.Passes < least {
 			say(r.Phase, fmt.Sprintf("%d passes of %d", r.Passes, least))
 		}
-	}
-	if o.Apart != 0 {
-		say("passes taken apart", fmt.Sprintf("%d requests, where nothing was to do", o.Apart))
 	}
 	for _, s := range o.Fleet {
 		where := fmt.Sprintf("%d owners", s.All)
 		say(where, created(s.Requests, few*s.Owners))
 		say(where, told(s.Requests, s.Owners, 2*s.Owners))
+		if s.Restart != nil {
+			say(where+", "+phaseRestart, rested(s.Restart.Start))
+			say(where+", "+phaseRest, rested(s.Restart.Rest))
+		}
 	}
 	return wrong
 }
 
-// created says what is wrong with the requests that made so many objects: one read,
-// which finds nothing, and one write for each.
+// created says what is wrong with the requests that made so many objects: one write for each, and
+// no read but a few, where the next pass is ahead of the cache.
 func created(q measure.Requests, objects int) string {
-	if q.Reads == objects && q.Writes == objects && q.DryRuns+q.StatusReads == 0 {
+	if q.Reads <= objects/10 && q.Writes == objects && q.DryRuns+q.StatusReads == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%+v, where %d reads and writes create as many objects", q, objects)
+	return fmt.Sprintf("%+v, where %d writes create as many objects", q, objects)
 }
 
 // told says what is wrong with a number of status writes.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -34,7 +35,7 @@ type options struct {
 	plane     string
 	out       string
 	doc       string
-	only      string
+	only      []string
 	contender string
 }
 
@@ -48,24 +49,39 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	}
 	n := &o.settings
 	flags.IntVar(&n.Full, "full", 100, "full passes over the owner of twenty objects")
-	flags.IntVar(&n.Rest, "rest", 100, "passes at rest over it")
-	flags.IntVar(&n.Stages, "stages", 200, "passes over it that are taken apart, of each kind")
-	flags.IntVar(&n.Owners, "owners", 500, "owners of four objects that are made in a step")
-	flags.IntVar(&n.Steps, "steps", 4, "steps")
+	flags.IntVar(&n.Rest, "rest", 30, "passes at rest over it")
+	flags.IntVar(&n.Creations, "creations", 3, "how often it is created, for a median")
+	flags.Var(&n.Owners, "owners", "rising `numbers` of owners of four objects, with commas between; each table has its default")
+	flags.StringVar(&n.Table, "table", "component", "what to measure: component, fleet, scale or flux")
+	flags.StringVar(&n.Profiles, "profiles", "", "existing directory for a CPU and a heap profile of each phase")
 	flags.DurationVar(&n.Calm, "calm", 6*time.Second, "how long an operator sends nothing before it is taken to be done; Armature puts off a status that differs in text only for less")
 	flags.StringVar(&o.plane, "plane", program, "the plane program")
-	flags.StringVar(&o.out, "out", "bench/out/component.json", "file for the results")
+	flags.StringVar(&o.out, "out", "", "file for the results (default bench/out/TABLE.json)")
 	flags.StringVar(&o.doc, "doc", "", "document whose tables are replaced with these results")
-	flags.StringVar(&o.only, "only", "", "contenders to run besides the first, by short name with commas between; empty means all")
+	flags.Func("only", "run only these `contenders`, with commas between", func(list string) error {
+		o.only = strings.Split(list, ",")
+		return nil
+	})
 	flags.StringVar(&o.contender, "contender", "", "be the operator of this contender and answer questions; for the program's own use")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
-	if flags.NArg() > 0 || min(n.Full, n.Rest, n.Stages, n.Owners, n.Steps) < 1 {
-		err := errors.New("one of everything is the least, and there are no arguments")
+	t, known := tables[n.Table]
+	if !known || flags.NArg() > 0 || min(n.Full, n.Rest, n.Creations) < 1 {
+		err := errors.New("the table must be component, fleet, scale or flux, counts must be at least 1, and there are no arguments")
 		fmt.Fprintln(stderr, "bench-component:", err)
 		return o, err
 	}
+	if all := slices.Concat(t.planes...); slices.ContainsFunc(o.only, func(slug string) bool { return !slices.Contains(all, slug) }) {
+		err := fmt.Errorf("-only: the contenders of table %s are %s", n.Table, strings.Join(all, ", "))
+		fmt.Fprintln(stderr, "bench-component:", err)
+		return o, err
+	}
+	if n.Owners == nil {
+		n.Owners = t.sizes
+	}
+	n.Workers = t.workers
+	o.out = cmp.Or(o.out, "bench/out/"+n.Table+".json")
 	return o, nil
 }
 
@@ -100,13 +116,19 @@ var errNoServer = errors.New("there is no plane")
 
 // compare runs the contenders and tells the results.
 func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
-	p, err := measure.StartPlane(o.plane, stderr)
-	if err != nil {
-		return fmt.Errorf("%w: %w", errNoServer, err)
-	}
-	r, err := all(ctx, o, p, stderr)
-	if err := errors.Join(err, p.Stop()); err != nil {
-		return err
+	r := report{Date: time.Now().UTC(), Settings: o.settings}
+	for _, slugs := range tables[o.settings.Table].planes {
+		slugs = slices.DeleteFunc(slices.Clone(slugs), func(slug string) bool { return o.only != nil && !slices.Contains(o.only, slug) })
+		if len(slugs) == 0 {
+			continue
+		}
+		p, err := measure.StartPlane(o.plane, stderr)
+		if err != nil {
+			return fmt.Errorf("%w: %w", errNoServer, err)
+		}
+		if err := errors.Join(runContenders(ctx, p, slugs, &r, stderr), p.Stop()); err != nil {
+			return err
+		}
 	}
 	if err := r.text().Print(stdout); err != nil {
 		return err
@@ -118,52 +140,52 @@ func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 		return errors.New("not as it should be:\n" + strings.Join(r.Wrong, "\n"))
 	}
 	if o.doc != "" {
-		return r.text().Refresh(o.doc, "bench-component")
+		return r.text().Refresh(o.doc, "bench-"+o.settings.Table)
 	}
 	return nil
 }
 
-// all runs the contenders on one plane.
-func all(ctx context.Context, o options, p *measure.Plane, stderr io.Writer) (report, error) {
+// runContenders runs contenders on one plane, and adds their outcomes to the report.
+func runContenders(ctx context.Context, p *measure.Plane, slugs []string, r *report, stderr io.Writer) error {
 	cfg, err := measure.Load(p.Kubeconfig, "bench-party")
 	if err != nil {
-		return report{}, err
+		return err
 	}
 	scheme, err := newScheme()
 	if err != nil {
-		return report{}, err
+		return err
 	}
-	c, err := client.New(cfg, client.Options{Scheme: scheme})
+	c, err := client.NewWithWatch(cfg, client.Options{Scheme: scheme})
 	if err != nil {
-		return report{}, err
+		return err
 	}
 	asking, err := discovery.NewDiscoveryClientForConfig(cfg)
 	if err != nil {
-		return report{}, err
+		return err
 	}
 	kubernetes, err := asking.ServerVersion()
 	if err != nil {
-		return report{}, err
+		return err
 	}
 	if err := install(ctx, c); err != nil {
-		return report{}, err
+		return err
 	}
 	audit, err := measure.OpenAudit(p.Audit, p.Kubeconfig)
 	if err != nil {
-		return report{}, err
+		return err
 	}
-	b := &bench{plane: p, settings: o.settings, audit: audit, client: c, log: stderr}
-	r := report{Date: time.Now().UTC(), Machine: measure.ThisMachine(kubernetes.GitVersion), Settings: o.settings}
-	for i, e := range contenders {
-		if i > 0 && o.only != "" && !slices.Contains(strings.Split(o.only, ","), e.slug) {
-			continue
-		}
+	b := &bench{plane: p, settings: r.Settings, audit: audit, client: c, log: stderr}
+	r.Machine = measure.ThisMachine(kubernetes.GitVersion)
+	for _, slug := range slugs {
+		e, _ := find(slug)
 		out, err := b.run(ctx, e)
 		if err != nil {
-			return report{}, errors.Join(err, audit.Close())
+			return errors.Join(err, audit.Close())
 		}
 		r.Contenders = append(r.Contenders, out)
+		if e.module == armatureModule {
+			r.Wrong = append(r.Wrong, judge(out, r.Settings)...)
+		}
 	}
-	r.Wrong = judge(r.Contenders[0], o.settings)
-	return r, audit.Close()
+	return audit.Close()
 }

@@ -39,6 +39,7 @@ type part struct {
 
 // parts are what should exist for an owner, built anew.
 func parts(s *stack) []part {
+	built.add(s.Spec.Number)
 	if s.Spec.Few {
 		n := s.Spec.Number
 		return []part{
@@ -100,6 +101,14 @@ func components(s *stack, _ *resource.Facts) ([]component.Component, error) {
 		all = append(all, c)
 	}
 	return all, nil
+}
+
+func independentComponents(s *stack, facts *resource.Facts) ([]component.Component, error) {
+	all, err := components(s, facts)
+	for i := range all {
+		all[i].Independent = true
+	}
+	return all, err
 }
 
 func managed[T object.Object](objects []T) []component.Resource {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 
+	"github.com/fluxcd/pkg/ssa"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,11 +19,13 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/armature-go/armature/bench/byhand"
+	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/operator"
+	"github.com/armature-go/armature/resource"
 )
 
-// contender is one way to write the operator. The first of them is Armature's.
+// contender is one way to write the operator.
 type contender struct {
 	name     string
 	slug     string // in flags, namespaces and user agents
@@ -32,11 +34,28 @@ type contender struct {
 	run      func(ctx context.Context, o order, cfg *rest.Config) error
 }
 
+const armatureModule = "github.com/armature-go/armature"
+
 var contenders = []contender{
 	{
-		name: "armature", slug: "armature", module: "github.com/armature-go/armature",
+		name: "armature", slug: "armature", module: armatureModule,
 		settings: "operator.Run with one controller of three components (two for an owner of four objects), without election, metrics and health",
-		run:      runArmature,
+		run:      runArmature(components),
+	},
+	{
+		name: "armature (independent)", slug: "independent", module: armatureModule,
+		settings: "the same, with Independent on each component",
+		run:      runArmature(independentComponents),
+	},
+	{
+		name: "fluxcd-ssa", slug: "flux", module: "github.com/fluxcd/pkg/ssa",
+		settings: "ApplyAll with concurrency 4, then WaitForSet, which polls every five seconds as in kustomize-controller; one status write, no events",
+		run:      runFlux(new(ssa.DefaultWaitOptions())),
+	},
+	{
+		name: "fluxcd-ssa (no wait)", slug: "flux-nowait", module: "github.com/fluxcd/pkg/ssa",
+		settings: "the same, but reports Ready without a look at the health of the objects",
+		run:      runFlux(nil),
 	},
 	{
 		name: "create-or-update (guarded)", slug: "update", module: "sigs.k8s.io/controller-runtime",
@@ -54,11 +73,13 @@ func find(slug string) (contender, bool) {
 	return contender{}, false
 }
 
-func runArmature(ctx context.Context, o order, cfg *rest.Config) error {
-	return operator.Run(ctx, operator.Options{
-		Name: o.name(), Version: version, Scheme: []func(*runtime.Scheme) error{addStacks},
-		Controllers: []operator.Controller{operator.For(components, operator.Kinds{Owns: owned()})},
-	}, operator.Settings{Config: cfg, Namespaces: []string{o.Namespace}, Resync: o.Resync})
+func runArmature(build func(*stack, *resource.Facts) ([]component.Component, error)) func(context.Context, order, *rest.Config) error {
+	return func(ctx context.Context, o order, cfg *rest.Config) error {
+		return operator.Run(ctx, operator.Options{
+			Name: o.name(), Version: version, Scheme: []func(*runtime.Scheme) error{addStacks},
+			Controllers: []operator.Controller{operator.For(build, operator.Kinds{Owns: owned()}).Limited(operator.Limits{Concurrency: o.Workers})},
+		}, operator.Settings{Config: cfg, Namespaces: []string{o.Namespace}, Resync: o.Resync})
+	}
 }
 
 func newScheme() (*runtime.Scheme, error) {
@@ -69,21 +90,20 @@ func newScheme() (*runtime.Scheme, error) {
 	return scheme, addStacks(scheme)
 }
 
-// newManager returns a manager as operators have it, for one namespace. A nil mapper is
-// the usual one.
-func newManager(o order, cfg *rest.Config, transform func(any) (any, error), mapper func(*rest.Config, *http.Client) (meta.RESTMapper, error)) (ctrl.Manager, error) {
+// newManager returns a manager as operators have it, for one namespace.
+func newManager(o order, cfg *rest.Config) (ctrl.Manager, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
 	}
 	opts := ctrl.Options{
-		Scheme:         scheme,
-		MapperProvider: mapper,
-		Metrics:        metricsserver.Options{BindAddress: "0"},
+		Scheme:  scheme,
+		Metrics: metricsserver.Options{BindAddress: "0"},
 		Cache: cache.Options{
-			ReaderFailOnMissingInformer: true, DefaultTransform: transform, DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},
+			ReaderFailOnMissingInformer: true, DefaultTransform: cache.TransformStripManagedFields(), DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},
 		},
 	}
+	opts.Controller.MaxConcurrentReconciles = o.Workers
 	if o.Resync > 0 {
 		opts.Cache.SyncPeriod = &o.Resync
 	}
@@ -91,7 +111,7 @@ func newManager(o order, cfg *rest.Config, transform func(any) (any, error), map
 }
 
 func runByHand(ctx context.Context, o order, cfg *rest.Config) error {
-	mgr, err := newManager(o, cfg, cache.TransformStripManagedFields(), nil)
+	mgr, err := newManager(o, cfg)
 	if err != nil {
 		return err
 	}
