@@ -13,7 +13,7 @@
 //
 // A mutation is a plain function over a typed object, so what is as good without help
 // is a plain assignment: replicas, probes, a selector. The guide docs/guides/mutations.md
-// has a line of Go for each of them. There is nothing to record, to apply or to build.
+// has examples and links to recipes. There is nothing to record, to apply or to build.
 //
 // No function here may be used on an object that another goroutine uses.
 package edit

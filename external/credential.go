@@ -31,6 +31,14 @@ type Row struct {
 //
 // It creates a row under a pending name, stores the secret, and only then renames the row. So
 // nobody has the secret of a pending row that the Secret does not name, and it is safe to delete.
+//
+// A dry run of the Secret comes first, so a quota or a missing permission wastes no key. Later:
+//   - A row that vanishes from the server is replaced, with a Warning, unless it is under 30
+//     seconds old and may not be visible yet.
+//   - An edited Secret stays, with a Warning.
+//   - A deleted Secret must be restored with its owner reference. If the row is still pending, it
+//     gets a new key instead.
+//   - Without the Secret, Remove finds the row only if the owner's status records it.
 type Credential struct {
 	Kind    string // as in Token; events have reasons such as TokenCreated
 	Name    string // on the server; a change renames the row

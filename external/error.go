@@ -12,6 +12,11 @@ import (
 type Class string
 
 // The classes. Only a [Credential] returns the last four.
+//
+// The first retry comes after 1 second for NotFound, 5 for Unavailable, 30 for Unauthorized and 60
+// for WrongServer, or as Retry-After says, between 1 second and 5 minutes. Delays double up to the
+// resync interval, which Forbidden, Conflict and Rejected wait for from the start. A restart of the
+// operator resets the 5 minutes for which a ready resource tolerates Unavailable.
 const (
 	Unavailable  Class = "Unavailable"  // no response, 408, 425, 429 or 5xx; the request may have taken effect
 	Unauthorized Class = "Unauthorized" // 401

@@ -87,6 +87,10 @@ func (m *Managed[T]) ExplainWith(layers merge.Trace) *Managed[T] {
 // one at a time. Kubernetes waits for such a pod for ever, so that the edit which repairs a bad
 // rollout never takes effect. The option does not suit pods that must not be interrupted while
 // they start. Set operator.Kinds.DeletesPods for the permission.
+//
+// The operator starts with the highest ordinal, and stops while a pod of the latest revision is
+// not ready. It spares pods below the partition and sets with the strategy OnDelete. Plans do not
+// list these deletions.
 func (m *Managed[T]) ReplaceStuckPods() *Managed[T] {
 	m.replaceStuckPods = true
 	return m
@@ -112,6 +116,10 @@ type Suspension[T object.Object] struct {
 // Suspension replaces how the operator suspends the object. An object that is neither a workload
 // nor a task, such as an autoscaler, is deleted before any other object is suspended, if its
 // action is [kind.Delete].
+//
+// A rule or drain that waits for pods must count terminating ones. A StatefulSet includes them in
+// status.replicas. Add status.terminatingReplicas for a Deployment or ReplicaSet, and
+// status.terminating to status.active for a Job.
 func (m *Managed[T]) Suspension(how Suspension[T]) *Managed[T] {
 	m.suspension = &how
 	return m
@@ -191,6 +199,8 @@ func graceFunc[T object.Object](rule func(T) kind.State) func(object.Object) kin
 // somebody else sets another one; from then on the field is theirs. Where the field is not
 // declared, the last value that the operator set stays until then. Paths are written as
 // [object.ParsePath] reads them. While the component is suspended the operator yields nothing.
+//
+// An undeclared field that suspension overwrites gets its previous value back on resumption.
 func (m *Managed[T]) Yield(paths ...string) *Managed[T] {
 	m.yields = append(m.yields, m.parsePaths("yields", paths)...)
 	return m
@@ -230,6 +240,11 @@ func (m *Managed[T]) Recreate() *Managed[T] {
 //
 // It is for StatefulSets. Declare PersistentVolumeClaim in operator.Kinds.Owns. The operator needs
 // permission to patch persistentvolumeclaims, to delete statefulsets and to get storageclasses.
+//
+// Claims also grow during a suspension. The set is not recreated while a partition holds pods at
+// an older revision. Afterwards the operator looks for a minute for claims that the old set created
+// last. It lowers only its own requests: those that equal the template or the claim's annotation
+// armature.dev/requested-storage.
 func (m *Managed[T]) GrowStorage() *Managed[T] {
 	m.growStorage = true
 	return m

@@ -18,6 +18,8 @@ import (
 // Pack turns texts by path into the data of a ConfigMap or Secret, and into the volume items that put
 // each file at its path, sorted by path. A path that is a legal key is its own key. No key depends on
 // the other files. Without files, both results are nil.
+//
+// Other paths get a hash: a/b becomes a_b-c14cddc0. No file may be where another needs a directory.
 func Pack(files map[string]string) (data map[string]string, items []corev1.KeyToPath, err error) {
 	if len(files) == 0 {
 		return nil, nil, nil
