@@ -13,4 +13,6 @@
 //
 // testdata/PAGE.sh prepares what a page takes for granted, and may define a function verify, which
 // runs after the page. testdata/prelude.sh has the helpers.
+//
+// Pass -count=1: Go's test cache does not notice changes to files outside this module.
 package manual
