@@ -29,6 +29,8 @@ import (
 	"github.com/armature-go/armature/cluster"
 	"github.com/armature-go/armature/cluster/acceptance/internal/testapi"
 	"github.com/armature-go/armature/cluster/platform"
+	"github.com/armature-go/armature/cluster/sidecar"
+	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/operator"
 	"github.com/armature-go/armature/resource"
@@ -58,6 +60,10 @@ func declare(c *view, facts *resource.Facts) (cluster.Catalog[config], error) {
 	addresses := platform.ListenerAddresses(facts, types.NamespacedName{Namespace: c.Owner.Namespace, Name: "servers"}, "https")
 	return cluster.Catalog[config]{Discovery: map[string]string{"address": strings.Join(addresses, ",")}, Roles: []cluster.Role[config]{
 		{Name: "client", Container: corev1.Container{Command: []string{"sleep", "infinity"}}},
+		{
+			Name: "task", Workload: workload.Job, Container: corev1.Container{Command: []string{"true"}},
+			Sidecars: []sidecar.Sidecar{{Container: corev1.Container{Name: "endless", Command: []string{"sleep", "infinity"}}}},
+		},
 		{Name: "server", ServicePorts: []string{"https"}, PublishNotReadyAddresses: true, Container: corev1.Container{
 			Command: []string{"python3", "-c", serverScript}, Ports: []corev1.ContainerPort{{Name: "https", ContainerPort: 8443}},
 		}},
@@ -66,7 +72,7 @@ func declare(c *view, facts *resource.Facts) (cluster.Catalog[config], error) {
 
 // derive takes the name of a role group as that of its SecretClass.
 func derive(_ *view, g *cluster.Group[config], _ *resource.Facts) (cluster.Derived, error) {
-	if g.Role == "client" {
+	if g.Role != "server" {
 		return cluster.Derived{SecretVolumes: []platform.SecretVolume{{Name: "ca", Class: "tls"}, {Name: "tls", Class: g.Name, Format: platform.PKCS12, Password: "sesame"}}}, nil
 	}
 	scope := secretsv1.Scope{Pod: true, Services: []string{g.ObjectName}, ListenerVolumes: []string{"own", "shared"}}
@@ -131,6 +137,8 @@ func TestPodsSpeakTLSAndRollBeforeExpiry(t *testing.T) {
 		call("c-server-tls-0.c-server-tls-headless.default.svc.cluster.local:8443")
 		kubectl("SSL certificate problem", curl+login+"https://"+service)
 		kubectl("subject name matches", curl+trust+login+"https://c-server-tls:8443")
+
+		kubectl("Complete", "get job c-task-tls --no-headers") // although its sidecar never ends by itself
 
 		const conditions = "get store c -o jsonpath={.status.conditions}"
 		kubectl("client.none: SecretClass none does not exist; create it", conditions)

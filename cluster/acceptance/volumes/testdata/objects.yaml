@@ -30,3 +30,6 @@ spec:
     client:
       config: {gracefulShutdownTimeout: 1s}
       roleGroups: {tls: {}, broken: {}, none: {}}
+    task:
+      config: {gracefulShutdownTimeout: 1s}
+      roleGroups: {tls: {}}
