@@ -34,6 +34,7 @@ type Options struct {
 	PlatformFiles PlatformFiles
 	Parameters    Parameters
 	Definitions   []crd.Source
+	Digests       *Digests        // gets all inputs but Definitions; may be nil
 	Build         compose.Options // Profile, Policy, Definitions and Load of it are set here
 }
 
@@ -78,12 +79,12 @@ func Kind(component string) *kinds.Kind {
 
 // Run reads all files and builds what they say.
 func Run(ctx context.Context, o Options) Result {
-	platform, problems := o.PlatformFiles.Read(Registry(), o.Files)
+	platform, problems := o.PlatformFiles.read(Registry(), o.Files, o.Digests)
 	r := run{Options: o, registry: platform.Registry}
 	r.report(problems...)
 	r.Build.Profile, r.Build.Policy = platform.Profile, platform.Policy
-	r.Build.Load = source.NewLoader().Load
-	r.packages = NewPackages(o.Parameters)
+	r.Build.Load = o.Digests.wrapLoader(source.NewLoader().Load)
+	r.packages = NewPackages(o.Parameters, o.Digests)
 	r.readAll()
 	r.report(r.packages.Problems(r.problems)...)
 	definitions, problems := crd.Load(o.Definitions...)
@@ -138,15 +139,15 @@ func (r *run) readAll() {
 
 // read adds the documents of a file.
 func (r *run) read(into *compose.Documents, name string) {
-	if name == "-" {
+	read := func(in io.Reader, name string) {
 		r.files++
-		r.readDocuments(into, stdinName, r.In)
-		return
+		r.readDocuments(into, name, in)
 	}
-	r.open(documentFile(name), func(f io.Reader, name string) {
-		r.files++
-		r.readDocuments(into, name, f)
-	})
+	if name == "-" {
+		r.Digests.hashWhileReading(stdinName, r.In, read)
+	} else {
+		r.open(documentFile(name), read)
+	}
 }
 
 func (r *run) readDocuments(into *compose.Documents, name string, in io.Reader) {
@@ -200,7 +201,7 @@ func (r *run) open(name string, use func(f io.Reader, name string)) {
 		return
 	}
 	defer f.Close() //nolint:errcheck // it was only read
-	use(f, name)
+	r.Digests.hashWhileReading(name, f, use)
 }
 
 func (r *run) reportUnreadable(name string, err error) {

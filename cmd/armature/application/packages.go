@@ -31,9 +31,10 @@ type Packages struct {
 	values map[string]*parameter.Values // by directory; nil after a problem
 }
 
-// NewPackages reads the files with values.
-func NewPackages(given Parameters) *Packages {
+// NewPackages reads the files with values. Digests may be nil.
+func NewPackages(given Parameters, digests *Digests) *Packages {
 	p := &Packages{assignments: given.Assignments, isExpected: len(given.Files)+len(given.Assignments) > 0, values: map[string]*parameter.Values{}}
+	p.reader.Digests = digests
 	p.files, p.isReadable = p.reader.parseFiles(given.Files...)
 	return p
 }

@@ -31,7 +31,11 @@ type Platform struct {
 // Read reads the files, and the directory definitions next to each document, where it ignores
 // documents of other kinds.
 func (a PlatformFiles) Read(registry *compose.Registry, documents []string) (Platform, schema.Problems) {
-	r := run{registry: registry}
+	return a.read(registry, documents, nil)
+}
+
+func (a PlatformFiles) read(registry *compose.Registry, documents []string, digests *Digests) (Platform, schema.Problems) {
+	r := run{Options: Options{Digests: digests}, registry: registry}
 	r.addCapabilities(a.Capabilities, documents)
 	p := Platform{Registry: r.registry}
 	if len(a.Overlays) > 0 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,7 @@ import (
 func buildCommand() *cobra.Command {
 	var b builder
 	var out destination
+	var digests string
 	cmd := &cobra.Command{
 		Use:   "build <file>…",
 		Short: "Make the objects that Application documents mean",
@@ -39,15 +41,22 @@ parameters, which --values and --set fill in.`,
 			return cmp.Or(b.checkArguments(cmd, args), out.checkFlags())
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if digests != "" {
+				b.options.Digests = &application.Digests{}
+			}
 			r, err := b.build(cmd, args)
 			if err != nil {
 				return err
 			}
-			return out.write(cmd, b.format, r)
+			if err := out.write(cmd, b.format, r); err != nil || digests == "" {
+				return err
+			}
+			return os.WriteFile(digests, []byte(b.options.Digests.Text()), 0o644)
 		},
 	}
 	b.addFlags(cmd)
 	out.addFlags(cmd)
+	cmd.Flags().StringVar(&digests, "digests", "", "a `file` for the digests of the inputs, except definitions and flags, as sha256sum writes them")
 	return cmd
 }
 

@@ -41,7 +41,7 @@ type Result struct {
 // Run checks all objects in all files.
 func Run(ctx context.Context, o Options) Result {
 	r := run{Options: o, unknownKinds: map[string]bool{}, kinds: map[runtimeschema.GroupVersionKind]bool{}}
-	r.packages = application.NewPackages(o.Parameters)
+	r.packages = application.NewPackages(o.Parameters, nil)
 	r.tables = tablesOf(o.Extensions)
 	files := r.inputs(ctx)
 	r.loadDefinitions(ctx, files)
