@@ -225,11 +225,7 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 	if err := configureCacheSelectors(&o.Cache, op, opts.Controllers, settings); err != nil {
 		return err
 	}
-	informers := &informers{forbidden: forbiddenLists{scheme: op.Scheme, owners: op.OwnerKinds()}, indexed: map[schema.GroupVersionKind]bool{}}
-	if len(settings.Namespaces) > 0 {
-		o.Cache.NewInformer = informers.forbidden.newInformer
-	}
-	o.Cache.NewInformer = withSmallOwnerIndex(o.Cache.NewInformer)
+	informers := configureInformers(&o.Cache, op, settings.Namespaces)
 	elector, err := newShardElector(cfg, &o, settings)
 	if err != nil {
 		return err
@@ -256,6 +252,11 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 	if err := all.restrictToShards(mgr, elector); err != nil {
 		return err
 	}
+	return all.runManager(ctx, mgr, op, opts, informers, settings)
+}
+
+// runManager adds webhooks, extensions and health endpoints, and runs the manager until the context ends.
+func (all *starters) runManager(ctx context.Context, mgr manager.Manager, op *spec.Operator, opts Options, informers *informers, settings Settings) error {
 	webhooks, err := serveWebhooks(mgr, op, opts.Webhooks, settings)
 	if err != nil {
 		return err
@@ -269,11 +270,20 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 		return err
 	}
 	defer func() {
-		for _, s := range all {
+		for _, s := range *all {
 			s.reconciler.metrics.DeleteAll()
 		}
 	}()
 	return mgr.Start(ctx)
+}
+
+func configureInformers(o *cache.Options, op *spec.Operator, namespaces []string) *informers {
+	shared := &informers{forbidden: forbiddenLists{scheme: op.Scheme, owners: op.OwnerKinds()}, indexed: map[schema.GroupVersionKind]bool{}}
+	if len(namespaces) > 0 {
+		o.NewInformer = shared.forbidden.newInformer
+	}
+	o.NewInformer = withSmallOwnerIndex(o.NewInformer)
+	return shared
 }
 
 func restConfig(opts Options, settings Settings) (*rest.Config, error) {

@@ -55,7 +55,7 @@ func TestEachObjectGetsItsOwnFile(t *testing.T) {
 // All 720 orders of six documents give the same files, with 1 and with 16 workers.
 func TestFilesDoNotDependOnOrder(t *testing.T) {
 	var apps []*compose.Application
-	for _, name := range strings.Fields("a b c d e f") {
+	for name := range strings.FieldsSeq("a b c d e f") {
 		apps = append(apps, read(name, fmt.Sprintf(`
   - {name: %s1, type: oci, properties: &p {source: {url: "oci://example.org/a"}, version: v1}}
   - {name: %[1]s2, type: oci, properties: *p, annotations: {armature.dev/tier: infra}}`, name))...)

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	runtimeschema "k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/utils/ptr"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/utils/ptr"
 
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/schema"
