@@ -45,20 +45,22 @@ func (a *Applier) Store(ctx context.Context, obj object.Object) error {
 // canCreateUnread reports whether an object that the cache lacks is probably new, and an attempt to create it
 // has no effect if it is not. Such an attempt would add a finalizer for a tracked object, and call generators.
 func (a *Applier) canCreateUnread(req request) bool {
-	return !a.HasApplied(req.owner, req.key) && req.options.Ownership == object.Controlled && len(req.options.GenerateOnce) == 0
+	isNew := !a.HasApplied(req.owner, req.key) && !a.records.isTaken(req.owner.GetUID(), req.key)
+	return isNew && req.options.Ownership == object.Controlled && len(req.options.GenerateOnce) == 0
 }
 
 // createUnread creates an object without a live read before. The server refuses that if the object exists,
 // though not always with a conflict: admission may refuse the change first. So a read follows each refusal.
 func (a *Applier) createUnread(ctx context.Context, req request) (Result, error) {
 	res, err := a.create(ctx, req, record{})
-	if isObjectReplaced(err) {
-		return a.createOrUpdate(ctx, req, nil)
+	exists := isObjectReplaced(err)
+	if _, claimed := errors.AsType[*ConflictError](err); !exists && (claimed || isRejection(err)) {
+		existing, _ := a.get(ctx, a.apiReader, req.key) // if the read fails, the refusal says more
+		exists = existing != nil
 	}
-	if _, claimed := errors.AsType[*ConflictError](err); claimed || isRejection(err) {
-		if existing, _ := a.get(ctx, a.apiReader, req.key); existing != nil { // if the read fails, the refusal says more
-			return a.createOrUpdate(ctx, req, nil)
-		}
+	if !exists {
+		return res, err
 	}
-	return res, err
+	a.records.markTaken(req.owner.GetUID(), req.key) // a filtered cache never shows the objects of others
+	return a.createOrUpdate(ctx, req, nil)
 }

@@ -51,7 +51,8 @@ func (a *Applier) isFormerManager(e metav1.ManagedFieldsEntry, m migration) bool
 	if e.Subresource != m.subresource || e.Manager == m.manager || fieldset.Raw(&e) == "" {
 		return false
 	}
-	if slices.Contains(a.formerManagers, e.Manager) || m.drained && e.Manager == a.controller {
+	formerName := strings.TrimSuffix(e.Manager, strings.TrimPrefix(m.manager, a.controller)) // a renamed controller had the same suffix
+	if slices.Contains(a.formerManagers, e.Manager) || slices.Contains(a.formerManagers, formerName) || m.drained && e.Manager == a.controller {
 		return true
 	}
 	uid, ours := strings.CutPrefix(e.Manager, a.controller+"/")

@@ -51,6 +51,9 @@ var heritage = []struct {
 	{"an operator that applies by another name", 2, func(f *fixture, cm *corev1.ConfigMap) {
 		f.applyAs(cm, "old-operator")
 	}},
+	{"this operator, before it was renamed", 2, func(f *fixture, cm *corev1.ConfigMap) {
+		f.applyAs(cm, "old-operator/"+string(f.owner.GetUID()))
+	}},
 	{"this operator, for the owner before it was restored", 2, func(f *fixture, cm *corev1.ConfigMap) {
 		f.applyAs(cm, otherController+"/"+formerOwner)
 	}},
@@ -260,7 +263,7 @@ func conditionNamed(name string) any {
 
 func TestTheCacheKeepsOurManagedFieldsOnly(t *testing.T) {
 	cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "a", ManagedFields: []metav1.ManagedFieldsEntry{
-		{Manager: "kubectl"}, {Manager: "former"}, {Manager: "op/uid"}, {Manager: "operator/uid"}, {Manager: "op/status", Subresource: "status"},
+		{Manager: "kubectl"}, {Manager: "former"}, {Manager: "former/uid"}, {Manager: "op/uid"}, {Manager: "operator/uid"}, {Manager: "op/status", Subresource: "status"},
 	}}}
 	out, err := apply.Transform("op", []string{"former"})(cm)
 	if err != nil || out != any(cm) {
@@ -270,7 +273,7 @@ func TestTheCacheKeepsOurManagedFieldsOnly(t *testing.T) {
 	for _, e := range cm.ManagedFields {
 		kept = append(kept, e.Manager)
 	}
-	if !slices.Equal(kept, []string{"former", "op/uid", "op/status"}) {
+	if !slices.Equal(kept, []string{"former", "former/uid", "op/uid", "op/status"}) {
 		t.Errorf("kept %v", kept)
 	}
 	for _, in := range []any{"no object", &corev1.ConfigMap{}} {

@@ -40,7 +40,9 @@ func Transform(controller string, former []string) func(any) (any, error) {
 				kept = append(kept, e)
 			}
 		}
-		obj.SetManagedFields(kept)
+		if len(kept) < len(obj.GetManagedFields()) { // an informer may transform an object again while others read it
+			obj.SetManagedFields(kept)
+		}
 		return in, nil
 	}
 }
@@ -48,7 +50,8 @@ func Transform(controller string, former []string) func(any) (any, error) {
 // isOwnManager reports whether an entry of the managed fields belongs to the controller, for
 // whatever owner, or to one of its former managers.
 func isOwnManager(e metav1.ManagedFieldsEntry, controller string, former []string) bool {
-	return strings.HasPrefix(e.Manager, controller+"/") || slices.Contains(former, e.Manager)
+	name, _, _ := strings.Cut(e.Manager, "/")
+	return strings.HasPrefix(e.Manager, controller+"/") || slices.Contains(former, e.Manager) || slices.Contains(former, name)
 }
 
 // owns reports whether the owner may apply the object: it is its controller or, where the object

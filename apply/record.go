@@ -60,6 +60,22 @@ type record struct {
 type records struct {
 	mu      sync.Mutex
 	byOwner map[types.UID]map[object.Key]*record
+	taken   map[types.UID][]object.Key // objects that already existed when the owner tried to create them
+}
+
+func (r *records) markTaken(owner types.UID, key object.Key) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.taken == nil {
+		r.taken = map[types.UID][]object.Key{}
+	}
+	r.taken[owner] = append(r.taken[owner], key)
+}
+
+func (r *records) isTaken(owner types.UID, key object.Key) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Contains(r.taken[owner], key)
 }
 
 func (r *records) get(owner types.UID, key object.Key) (record, bool) {
@@ -131,6 +147,7 @@ func (a *Applier) Forget(owner types.UID) {
 	a.records.mu.Lock()
 	defer a.records.mu.Unlock()
 	delete(a.records.byOwner, owner)
+	delete(a.records.taken, owner)
 	a.fights.mu.Lock()
 	defer a.fights.mu.Unlock()
 	delete(a.fights.byOwner, owner)

@@ -60,6 +60,7 @@ type Options struct {
 
 	// FormerManagers are the field managers of earlier versions of this operator, which nobody
 	// else uses. The operator takes over the fields that they own in its objects and statuses.
+	// A former Name stands for all managers of that version.
 	FormerManagers []string
 
 	// Former is added to FormerManagers.
