@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -172,6 +173,7 @@ func (s *summary) end(e event) {
 	for _, r := range p.records {
 		s.count(r)
 	}
+	s.printRaces(p)
 	if e.Action != "pass" && e.Action != "skip" && s.failed == failed {
 		text := append(s.builds[e.FailedBuild], p.output...)
 		for _, r := range p.records { // what a test printed before its process went away
@@ -186,6 +188,22 @@ func (s *summary) end(e event) {
 	}
 	if len(p.records) > 0 || s.failed > failed {
 		fmt.Fprintf(s.out, "%s  %s  %s  %.1fs\n", word, e.Package, counts(s.passed-passed, s.failed-failed, s.skipped-skipped), e.Elapsed)
+	}
+}
+
+var raceReport = regexp.MustCompile(`(?s)WARNING: DATA RACE\n.*?\n=====`)
+
+// printRaces prints the reports of the race detector that no failure shows. The runner attributes a
+// report to the test that wrote last, which need not be one that fails.
+func (s *summary) printRaces(p *pkg) {
+	output := slices.Clone(p.output)
+	for _, r := range p.records {
+		if r.broken || s.problem(r) == "" {
+			output = append(output, r.output...)
+		}
+	}
+	for _, report := range raceReport.FindAllString(strings.Join(output, ""), -1) {
+		fmt.Fprintln(s.out, report)
 	}
 }
 
