@@ -40,7 +40,7 @@ func (r *componentRun) addConfigHash(ctx context.Context, e entry, desired objec
 	} else {
 		spec, _, _ := unstructured.NestedFieldNoCopy(options.Tree, slices.Concat(template, []string{"spec"})...)
 		tree, _ := spec.(map[string]any) // the server refuses anything else
-		hash, err = r.hashConfig(ctx, e, tree)
+		hash, err = r.hashConfigOfTree(ctx, e, tree)
 	}
 	if err != nil || hash == "" {
 		return err
@@ -61,14 +61,30 @@ func nestedString(obj object.Object, path []string) (string, error) {
 	return value, err
 }
 
-// hashConfig hashes the values that the pods of a workload read.
-func (r *componentRun) hashConfig(ctx context.Context, e entry, podSpec map[string]any) (string, error) {
+// hasCurrentConfigHash reports whether the live workload certainly has the hash that addConfigHash
+// would set. It builds no tree, and leaves errors to that function.
+func (r *componentRun) hasCurrentConfigHash(ctx context.Context, e entry) bool {
+	path := kind.PodTemplate(e.key.GVK.GroupKind())
+	desired, live := findTypedTemplate(e.rendered, path), findTypedTemplate(r.pass.owned[e.key], path)
+	if desired == nil || live == nil {
+		return false
+	}
+	hash, err := r.hashConfig(ctx, e, &desired.Spec)
+	return err == nil && hash == live.Annotations[ConfigHashAnnotation]
+}
+
+func (r *componentRun) hashConfigOfTree(ctx context.Context, e entry, podSpec map[string]any) (string, error) {
 	var spec corev1.PodSpec
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(keepConfigReferences(podSpec), &spec); err != nil {
 		return "", &condition.InvalidError{Field: e.key.Short(), Problem: "its pod template cannot be read: " + err.Error()}
 	}
+	return r.hashConfig(ctx, e, &spec)
+}
+
+// hashConfig hashes the values that the pods of a workload read.
+func (r *componentRun) hashConfig(ctx context.Context, e entry, spec *corev1.PodSpec) (string, error) {
 	h := sha256.New()
-	for _, ref := range kind.ConfigReferences(&spec) {
+	for _, ref := range kind.ConfigReferences(spec) {
 		key := object.Key{GVK: corev1.SchemeGroupVersion.WithKind(ref.Kind), Namespace: e.key.Namespace, Name: ref.Name}
 		counts := func(name string) bool {
 			return (ref.Keys == nil || slices.Contains(ref.Keys, name)) && (e.RestartsFor == nil || e.RestartsFor(ref.Kind, ref.Name, name))

@@ -71,13 +71,13 @@ func (r *componentRun) checkContent() (err error) {
 }
 
 // prepare renders an object and checks its content. An object that the applier finds unchanged has been
-// checked before, and needs no apply.
+// checked before, and needs no apply unless the configuration of its pods changes.
 func (r *componentRun) prepare(e *entry) (err error) {
 	if e.rendered, err = e.render(); err != nil {
 		return nil //nolint:nilerr // it counts when the resource has its turn
 	}
 	p := r.pass
-	if applier, ok := p.env.Applier.(*apply.Applier); ok && !e.RestartOnConfigChange { // the hash of its configuration is not known yet
+	if applier, ok := p.env.Applier.(*apply.Applier); ok {
 		var unchanged bool
 		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, p.owned[e.key], e.applyOptions(p.env))
 		if unchanged && isUnstructured(e.rendered) == isUnstructured(p.owned[e.key]) {
@@ -309,7 +309,8 @@ func (r *componentRun) applyObject(ctx context.Context, e entry, desired object.
 	if err != nil {
 		return apply.Result{}, err
 	}
-	if e.RestartOnConfigChange {
+	if e.RestartOnConfigChange && (e.applied == nil || !r.hasCurrentConfigHash(ctx, e)) {
+		e.applied = nil
 		if err := r.addConfigHash(ctx, e, desired, &options); err != nil {
 			return apply.Result{}, err
 		}

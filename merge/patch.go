@@ -32,10 +32,44 @@ func Patch[T any](base *T, layers ...RawLayer) (*T, Trace, error) {
 	if base == nil {
 		base = new(T)
 	}
-	if copier, ok := any(base).(interface{ DeepCopy() *T }); ok && !slices.ContainsFunc(layers, hasPatch) {
+	copier, canCopy := any(base).(interface{ DeepCopy() *T })
+	switch {
+	case !canCopy:
+		return applyPatches(base, layers)
+	case !slices.ContainsFunc(layers, hasPatch):
 		return copier.DeepCopy(), nil, nil
 	}
-	return applyPatches(base, layers)
+	// Most patches name few fields, and the way through JSON is slow for all the others.
+	var patches []any
+	for _, layer := range layers {
+		if hasPatch(layer) {
+			patches = append(patches, new(folder).parsePatch(layer.JSON)) // applyPatches reports errors
+		}
+	}
+	named, others := copier.DeepCopy(), new(T)
+	moveUnpatched(named, others, patches)
+	result, trace, err := applyPatches(named, layers)
+	if err == nil {
+		moveUnpatched(others, result, patches)
+	}
+	return result, trace, err
+}
+
+// selectField returns what the patches of an object say about one of its fields.
+func selectField(patches []any, name string) (values []any) {
+	for _, patch := range patches {
+		fields, _ := patch.(map[string]any)
+		if value, ok := fields[name]; ok {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// mayAffectAllFields reports whether a patch is anything but an object without directives.
+func mayAffectAllFields(patch any) bool {
+	fields, isObject := patch.(map[string]any)
+	return !isObject || slices.ContainsFunc(sortKeys(fields), isDirective)
 }
 
 // PatchObject is [Patch] for an object of any type. An unstructured object has no schema, so its

@@ -177,6 +177,18 @@ func TestPatchAgreesWithAPIMachinery(t *testing.T) {
 	}
 }
 
+// assertShortcutAgrees compares Patch, which converts only the fields that a patch names, with
+// PatchObject, which converts all.
+func assertShortcutAgrees(t *testing.T, base *corev1.Pod, specPatch []byte) {
+	t.Helper()
+	layer := merge.RawLayer{Name: "group", JSON: fmt.Appendf(nil, `{"spec":%s}`, specPatch)}
+	got, gotTrace, gotErr := merge.Patch(base, layer)
+	want, wantTrace, wantErr := merge.PatchObject(base, layer)
+	if got, want := encode([]any{got, gotTrace, fmt.Sprint(gotErr)}), encode([]any{want, wantTrace, fmt.Sprint(wantErr)}); got != want {
+		t.Errorf("patch %s\ngot  %s\nwant %s", layer.JSON, got, want)
+	}
+}
+
 func FuzzPatch(f *testing.F) {
 	for _, c := range podPatches {
 		layers := parseLayers(c.base, c.patch)
@@ -188,6 +200,7 @@ func FuzzPatch(f *testing.F) {
 	f.Fuzz(func(t *testing.T, role, group []byte) {
 		layers := []merge.RawLayer{{Name: "role", JSON: role}, {Name: "group", JSON: group}}
 		pod, _, podErr := merge.Patch(&corev1.PodSpec{}, layers...)
+		assertShortcutAgrees(t, generatePod(rand.New(rand.NewPCG(uint64(len(role)), 0))), group)
 		object, _, objectErr := merge.PatchObject(&unstructured.Unstructured{}, layers...)
 		for _, err := range []error{podErr, objectErr} {
 			if refusal, ok := errors.AsType[*merge.Error](err); err != nil && (!ok || strings.HasPrefix(refusal.Problem, "the result")) {

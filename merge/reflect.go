@@ -306,8 +306,34 @@ func allocate(v reflect.Value) reflect.Value {
 	return reflect.Indirect(v)
 }
 
+// moveUnpatched moves the fields that no patch can affect from one struct to another.
+func moveUnpatched[T any](from, to *T, patches []any) {
+	t := typeOf(from)
+	moveFields(t, loadPatchRules(t), reflect.ValueOf(from).Elem(), reflect.ValueOf(to).Elem(), patches)
+}
+
+func moveFields(t *goType, r *Rules, from, to reflect.Value, patches []any) {
+	if r.Strategy != Deep || len(r.OneOf) > 0 || slices.ContainsFunc(patches, mayAffectAllFields) {
+		return
+	}
+	for i := range t.fields {
+		field := &t.fields[i]
+		if len(field.Index) > 1 || !field.IsExported() {
+			continue
+		}
+		source, target := from.Field(field.Index[0]), to.Field(field.Index[0])
+		switch values := selectField(patches, field.jsonName); {
+		case len(values) == 0 && field.isNilable:
+			target.Set(source)
+			source.SetZero()
+		case !field.isNilable:
+			moveFields(field.typ, r.forField(field.jsonName), source, target, values)
+		}
+	}
+}
+
 // structFolder walks all layers at once, in the order of the trace, and builds JSON trees only for
-// leaves and for what needs the full rules. That takes a third of the time of foldTrees.
+// leaves and for what needs the full rules. That halves the time of foldTrees.
 type structFolder struct {
 	folder
 	trace Trace
