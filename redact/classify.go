@@ -57,14 +57,17 @@ func classify(key string, text []byte) visibility {
 	}
 }
 
+// secretSetting matches a line that gives a value of some length to a key such as password.
+var secretSetting = regexp.MustCompile(`(?i)^[\w ."'-]*(password|passwd|passphrase|secret|token)["']?\s*[:=]\s*\S.{5}`)
+
 // secretLines returns the lines of a value, without those that consist of words: lines such as
-// kind: Config appear in many texts.
+// kind: Config appear in many texts. A line that sets a password counts even so.
 func secretLines(text []byte) [][]byte {
 	var all [][]byte
 	for line := range bytes.Lines(text) {
 		line = bytes.TrimSpace(line)
 		parts := bytes.FieldsFunc(line, func(r rune) bool { return r <= ' ' || bytes.ContainsRune([]byte(`:="',;`), r) })
-		if len(parts) == 1 && len(line) > longer && len(parts[0]) == len(line) ||
+		if len(parts) == 1 && len(line) > longer && len(parts[0]) == len(line) || secretSetting.Match(line) ||
 			slices.ContainsFunc(parts, func(part []byte) bool { return len(part) >= longer && bytes.ContainsAny(part, "0123456789") }) {
 			all = append(all, line)
 		}

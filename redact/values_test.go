@@ -111,6 +111,7 @@ func TestText(t *testing.T) {
 		{"as a header has it", map[string]string{"a": "hunter2"}, "Basic dXNlcjpodW50ZXIy, and so on", "Basic (redacted), and so on"},
 		{"as Go prints a Secret", map[string]string{"a": "hunter2"}, "map[a:[104 117 110 116 101 114 50]]", "map[a:[(redacted)]]"},
 		{"a line of several", map[string]string{"a": "user: ann\npassword: hunter2\nkind: Config\n"}, "bad line password: hunter2 in kind: Config of ann", "bad line (redacted) in kind: Config of ann"},
+		{"a line that sets a password", map[string]string{"a": "db.password = correct horse\nuseToken: false\n"}, "bad line db.password = correct horse, useToken: false", "bad line (redacted), useToken: false"},
 		{"in another case", map[string]string{"a": "Hunter2 and\nHunter3"}, "HUNTER2 AND\nHUNTER3, hunter2 and, hunter3", "(redacted), (redacted), hunter3"},
 		{"what every key begins with", map[string]string{"tls.crt": "-----BEGIN CERTIFICATE-----\nMIIB8zCCAZ\n-----END CERTIFICATE-----\n"}, "no -----BEGIN CERTIFICATE----- in MIIB8zCCAZ", "no -----BEGIN CERTIFICATE----- in (redacted)"},
 		{"too short to be one", map[string]string{"a": "on"}, "on and on", "on and on"},
