@@ -128,8 +128,9 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 // finish reports the result of a pass, and writes the status. It returns whether the pass has
 // changed anything, and when the owner needs the next one; 0 means only after a change.
 func (p *pass) finish(ctx context.Context, res component.Result) (changed bool, requeueAfter time.Duration, err error) {
-	p.original.SetResourceVersion(p.owner.GetResourceVersion())      // the pass may have changed our finalizer
-	if hasChanges(res) || res.Ready.Status != metav1.ConditionTrue { // the status function has to see what the pass may have written
+	p.original.SetResourceVersion(p.owner.GetResourceVersion()) // the pass may have changed our finalizer
+	staysReady := res.Ready.Status == metav1.ConditionTrue && condition.IsTrue(*p.original.Conditions(), component.Ready, p.owner.GetGeneration())
+	if hasChanges(res) || !staysReady { // the status function has to see what the pass has written, and what has made it ready
 		p.reads.owned = nil
 	}
 	p.computeOwnStatus(ctx, &res)
