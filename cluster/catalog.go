@@ -22,7 +22,7 @@ import (
 )
 
 // DefaultConfigDir is where pods find their generated files, unless the role says otherwise.
-const DefaultConfigDir = platform.MountDir + "/config/"
+const DefaultConfigDir = platform.ConfigMountDir + "/"
 
 // Catalog is what a product declares for one cluster.
 type Catalog[C Config] struct {
@@ -103,7 +103,10 @@ type Derived struct {
 	// replaces its pods when such a Secret changes, and before an issued certificate expires.
 	SecretVolumes   []platform.SecretVolume
 	ListenerVolumes []platform.ListenerVolume
-	TLSSecrets      []string // Secrets that EditPod mounts, and that need a tls.key and a tls.crt that has not expired
+
+	// TLSSecrets names the Secrets that EditPod mounts, by the field in which the user has named each.
+	// They need a tls.key, and a tls.crt that has not expired.
+	TLSSecrets map[string]string
 
 	Sidecars []sidecar.Sidecar // beside those of the role
 	Warnings map[string]string // messages for the user, by the reason of their event

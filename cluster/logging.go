@@ -74,7 +74,7 @@ func (g *groupBuilder[T, C]) addLogFile(container string, settings logging.Setti
 	}
 	if custom != nil {
 		data, err := g.requireConfigMap(g.findConfigField("logging.containers."+container+".custom")+".configMap", custom.ConfigMap, file.Path)
-		if err := g.deferWait(err); err != nil {
+		if err := g.deferPodWait(err); err != nil {
 			return err
 		}
 		if data != nil {
@@ -95,7 +95,7 @@ func (g *groupBuilder[T, C]) addVector() error {
 		return &condition.InvalidError{Field: aggregatorField, Problem: "it is missing, and " + g.id.String() + " enables the Vector agent", Fix: "name a ConfigMap with the key ADDRESS"}
 	}
 	data, err := g.requireConfigMap(aggregatorField, name, "ADDRESS")
-	if err := g.deferWait(err); err != nil {
+	if err := g.deferPodWait(err); err != nil {
 		return err
 	}
 	aggregator, err := sidecar.ParseAggregator(data)
@@ -133,7 +133,11 @@ func (g *groupBuilder[T, C]) checkLogContainers(template *corev1.PodTemplateSpec
 		if pod.FindContainer(template, name) == nil {
 			return g.refuseConfig("the pods of "+g.id.String()+" have no such container; the main one is "+g.mainName(), "logging", "containers", name)
 		}
-		isCustom := g.loggingConfig().Containers[name].Custom != nil
+		user := g.loggingConfig().Containers[name]
+		isCustom := user.Custom != nil
+		if isCustom && len(user.Loggers) > 0 {
+			g.warnings["LoggersIgnored"] = g.findConfigField("logging.containers."+name+".loggers") + " has no effect: the custom file replaces the generated one"
+		}
 		if !slices.ContainsFunc(g.role.Logs, func(p logging.Producer) bool { return p.Container == name && (p.Framework != "" || !isCustom) }) {
 			g.warnings["LoggingIgnored"] = g.findConfigField("logging.containers."+name) + " has no effect: the operator does not configure the log of that container"
 		}

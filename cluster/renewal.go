@@ -72,6 +72,8 @@ func (g *groupBuilder[T, C]) prepareRenewal(template *corev1.PodTemplateSpec) fu
 	r := &renewal{expiries: g.volumes.expiries, last: template.Annotations[renewedAtAnnotation], next: resource.NewCell[string]("time of the last renewal")}
 	if g.volumes.issued {
 		r.pods = resource.FactList[*corev1.Pod](g.facts, g.owner.GetNamespace(), g.selector(g.id).String())
+		live := workload.ViewOf(g.findWorkload(g.id))
+		r.isRolling = live != nil && live.IsProgressing()
 	}
 	g.Resources = append(g.Resources, &component.Driven{Kind: "Certificates", Name: g.Name, Driver: r, Writes: []resource.Data{r.next}})
 	return func(managed *resource.Managed[object.Object]) {
@@ -128,10 +130,11 @@ func (c expiryCheck) Converge(_ context.Context, env component.DriverEnv) (outco
 type renewal struct {
 	nothingToRemove
 
-	expiries []expiry // pods are not replaced by ones whose certificate has expired
-	pods     []*corev1.Pod
-	last     string // the annotation of the live workload
-	next     *resource.Cell[string]
+	expiries  []expiry // pods are not replaced by ones whose certificate has expired
+	pods      []*corev1.Pod
+	isRolling bool   // the workload is still replacing pods
+	last      string // the annotation of the live workload
+	next      *resource.Cell[string]
 }
 
 // Converge implements [component.Driver].
@@ -142,17 +145,22 @@ func (r *renewal) Converge(ctx context.Context, env component.DriverEnv) (compon
 		current = max(current, pod.Annotations[renewedAtAnnotation])
 	}
 	var due []string
+	unfinished := false
 	for _, pod := range r.pods {
 		end, expires := readPodExpiry(pod)
-		if !expires || pod.Annotations[renewedAtAnnotation] != current { // the last renewal has yet to replace it
+		if !expires {
+			continue
+		}
+		if pod.Annotations[renewedAtAnnotation] != current { // the last renewal has yet to replace it
+			unfinished = r.isRolling
 			continue
 		}
 		if at := end.Add(-end.Sub(pod.CreationTimestamp.Time) / 3); isDue(at, env.Now(), &outcome) {
 			due = append(due, formatTime(at))
 		}
 	}
-	if len(due) > 0 { // not the present time: a repeated pass has to write the same value
-		current = slices.Min(due)
+	if len(due) > 0 && !unfinished { // a StatefulSet would begin at its highest ordinal again, and never reach the lowest
+		current = slices.Min(due) // not the present time: a repeated pass has to write the same value
 	}
 	r.next.Set(current)
 	return outcome, err

@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -122,9 +123,28 @@ func (b *builder[T, C]) buildDependencies() *componentBuilder[T, C] {
 func (b *builder[T, C]) buildClientAccess() *componentBuilder[T, C] {
 	c := b.newComponent(groupID{}, serviceComponent, serviceCondition)
 	if b.catalog.Discovery != nil {
-		_, c.Err = c.add(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: b.owner.GetName()}, Data: b.catalog.Discovery})
+		_, c.Err = c.add(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: b.owner.GetName()}, Data: b.discoveryData()})
 	}
 	c.addHealthChecks()
 	c.addHooks(AfterCluster, b.built...)
 	return c
+}
+
+// discoveryData keeps the live values while a role group that serves clients cannot be built: its
+// pods still listen where they did.
+func (b *builder[T, C]) discoveryData() map[string]string {
+	isUnbuilt := func(id groupID) bool {
+		servesClients := slices.ContainsFunc(b.catalog.Roles, func(r Role[C]) bool { return r.Name == id.role && !r.Internal && len(r.ServicePorts) > 0 })
+		return servesClients && !slices.ContainsFunc(b.built, func(g *Group[C]) bool { return g.Role == id.role && g.Name == id.name })
+	}
+	key := object.Key{GVK: corev1.SchemeGroupVersion.WithKind("ConfigMap"), Namespace: b.owner.GetNamespace(), Name: b.owner.GetName()}
+	live, exists := b.owned[key].(*corev1.ConfigMap)
+	if !exists || !slices.ContainsFunc(b.wanted, isUnbuilt) {
+		return b.catalog.Discovery
+	}
+	data := map[string]string{}
+	for name, value := range b.catalog.Discovery {
+		data[name] = cmp.Or(live.Data[name], value)
+	}
+	return data
 }

@@ -43,6 +43,9 @@ func (g *groupBuilder[T, C]) collectSidecars() error {
 }
 
 func (g *groupBuilder[T, C]) configureSidecar(c *corev1.Container, user v1alpha1.Sidecar) error {
+	if user.Image != nil && *user.Image == "" { // the sidecar would get the image of the product
+		return g.refuseConfig("the reference is empty; leave the field out for the default", "sidecars", c.Name, "image")
+	}
 	if c.Image = ptr.Deref(user.Image, c.Image); strings.ContainsFunc(c.Image, unicode.IsSpace) {
 		return g.refuseConfig("the reference has white space; remove it", "sidecars", c.Name, "image")
 	}
@@ -73,7 +76,7 @@ func (g *groupBuilder[T, C]) injectSidecars(template *corev1.PodTemplateSpec) er
 		return &condition.InvalidError{Field: g.fieldPath(g.id), Problem: err.Error()}
 	}
 	for _, s := range g.sidecars {
-		if err := g.deferWait(g.checkSidecarReferences(s)); err != nil {
+		if err := g.deferPodWait(g.checkSidecarReferences(s)); err != nil {
 			return err
 		}
 	}

@@ -106,6 +106,23 @@ func TestSidecarsAndLogs(t *testing.T) {
 	})
 }
 
+func TestLoggersBesideACustomFileAreReported(t *testing.T) {
+	in := given{role: logSettings("custom: {configMap: mine}"), group: logSettings("loggers: {a: {level: DEBUG}}"), objects: []object.Object{configMap("mine", "log4j.properties: a=b")}}
+	wantText(t, in.withLogs().simulate(t).Condition("db.a/Ready").Message, "roleGroups[a].config.logging.containers.store.loggers has no effect")
+}
+
+func TestMissingReferencesOfPodsHoldBackNoStop(t *testing.T) {
+	group := "replicas: 1, " + logSettings("custom: {configMap: mine}")
+	for _, name := range []string{"ConfigMap/mine", "ConfigMap/logs", "Secret/client"} {
+		objects := append(shippedReferences("COOKIE_SECRET"), configMap("mine", "log4j.properties: a=b"))
+		sim := given{role: vectorOn, group: group, catalog: declareShipped, objects: objects}.withLogs().simulate(t)
+		wants{inSet + ".spec.replicas": "1"}.check(t, sim)
+		sim.Remove(name)
+		changeTo(sim, given{role: vectorOn, group: group, spec: "clusterOperation: {stopped: true}"})
+		wants{inSet + ".spec.replicas": "0"}.check(t, sim)
+	}
+}
+
 func TestOverridesAddASink(t *testing.T) {
 	sim := given{role: vectorOn, group: "fileOverrides: {vector.yaml: {mergePatch: {sinks: {out: {type: console, inputs: [logs]}}}}}"}.withLogs().simulate(t)
 	wantText(t, toJSON(sim.Object("ConfigMap/c-db-a")), "type: console", "logs:6000", "parse_xml!")
@@ -156,6 +173,7 @@ func TestBadLogsAndSidecars(t *testing.T) {
 		{role: vectorOn, group: mountAt("/kubedoop/log/")},
 		{role: vectorOn, group: "config: {sidecars: {vector: {cpu: {min: 2}}}}"},
 		{role: vectorOn, group: "config: {sidecars: {vector: {image: 'a b'}}}"},
+		{role: vectorOn, group: "config: {sidecars: {vector: {image: ''}}}"},
 		{role: vectorOn, group: podSpec("containers: [{name: mine, image: i, ports: [{containerPort: 9598}]}]")},
 		{role: vectorOn, group: podSpec("containers: [{name: vector, image: i}]")},
 		{role: vectorOn, catalog: declareSidecars("{container: {name: vector}}")},

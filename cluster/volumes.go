@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -40,14 +41,20 @@ func (g *groupBuilder[T, C]) resolveVolumes() error {
 	for _, v := range g.derived.ListenerVolumes {
 		errs = append(errs, g.addListenerVolume(v))
 	}
-	for _, name := range g.derived.TLSSecrets {
-		secret, err := platform.RequireSecret(g.facts, types.NamespacedName{Namespace: g.owner.GetNamespace(), Name: name}, "", corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
+	for _, field := range slices.Sorted(maps.Keys(g.derived.TLSSecrets)) {
+		name := types.NamespacedName{Namespace: g.owner.GetNamespace(), Name: g.derived.TLSSecrets[field]}
+		secret, err := platform.RequireSecret(g.facts, name, field, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
 		if err == nil {
-			err = g.volumes.addExpiries("", secret, corev1.TLSCertKey)
+			err = g.volumes.addExpiries(field, secret, corev1.TLSCertKey)
 		}
 		errs = append(errs, err)
 	}
-	if err = errors.Join(errs...); g.Suspend && condition.IsWait(err) { // a stop needs no volume
+	return g.deferPodWait(errors.Join(errs...))
+}
+
+// deferPodWait is deferWait for something that only running pods need, so it holds back no stop.
+func (g *groupBuilder[T, C]) deferPodWait(err error) error {
+	if g.Suspend && condition.IsWait(err) {
 		return nil
 	}
 	return g.deferWait(err)

@@ -32,7 +32,7 @@ func withVolumes(volumes, group string) given {
 		parsed := parse[struct {
 			Secrets   []platform.SecretVolume
 			Listeners []platform.ListenerVolume
-			TLS       []string
+			TLS       map[string]string
 		}]("{" + volumes + "}")
 		d.SecretVolumes, d.ListenerVolumes, d.TLSSecrets = parsed.Secrets, parsed.Listeners, parsed.TLS
 	}}
@@ -81,7 +81,7 @@ func TestBadVolumesFailOnlyTheirGroup(t *testing.T) {
 		{"secrets: [{name: config, class: auto}, {name: data, class: auto}], listeners: [{name: log, listener: l}]"},
 		{"listeners: [{name: l}]"},
 		{"listeners: [{name: l, field: spec.l, class: none}]"},
-		{"tls: [none, s]"},
+		{"tls: {spec.a: none, spec.b: s}"},
 		{"", "config: {listenerClass: none}"},
 		{"", "config: {certificateLifetime: 1s}"},
 	} {
@@ -100,6 +100,16 @@ func TestMissingSecretHoldsBackNoStop(t *testing.T) {
 	wants{inSet + ".spec.replicas": "0"}.check(t, sim)
 }
 
+func TestDiscoveryWaitsForTheGroupsOfClients(t *testing.T) {
+	address := "old"
+	sim := given{catalog: func(c *storeCatalog) { c.Discovery = map[string]string{"URL": address} }}.simulate(t)
+	address = "new"
+	changeTo(sim, given{group: "config: {listenerClass: none}"})
+	wants{"ConfigMap/c .data.URL": "old"}.check(t, sim)
+	changeTo(sim, given{})
+	wants{"ConfigMap/c .data.URL": "new"}.check(t, sim)
+}
+
 func TestChangedSecretReplacesThePods(t *testing.T) {
 	for group, want := range map[string]bool{"": true, "config: {restartOnConfigChange: false}": false} {
 		sim := withVolumes(secretVolume("class: search"), "").simulate(t)
@@ -113,7 +123,7 @@ func TestChangedSecretReplacesThePods(t *testing.T) {
 }
 
 func TestExpiredCertificateIsReported(t *testing.T) {
-	for _, volumes := range []string{"tls: [s]", secretVolume("class: search, keys: [tls.crt]")} {
+	for _, volumes := range []string{"tls: {spec.tls: s}", secretVolume("class: search, keys: [tls.crt]")} {
 		sim := withVolumes(volumes, "").simulate(t)
 		end := sim.Now().Add(time.Hour)
 		public, private, _ := ed25519.GenerateKey(nil)
@@ -132,6 +142,39 @@ func TestExpiredCertificateIsReported(t *testing.T) {
 	}
 }
 
+// putExpiringPod adds a pod of the current template.
+func putExpiringPod(sim *armaturetest.Sim[*store], name string, lifetime time.Duration) {
+	pod := &corev1.Pod{ObjectMeta: workload.ViewOf(sim.Object("StatefulSet/c-db-a")).Template.ObjectMeta}
+	pod.Namespace, pod.Name, pod.CreationTimestamp = "ns", name, metav1.NewTime(sim.Now())
+	pod.Annotations[platform.ExpiresAtPrefix+"v"] = formatTime(sim.Now().Add(lifetime))
+	sim.Put(pod)
+}
+
+func TestSlowRenewalReachesTheLastPod(t *testing.T) {
+	sim := withVolumes(secretVolume("class: auto"), "").simulate(t)
+	start := sim.Now()
+	expect := func(renewed time.Duration) {
+		t.Helper()
+		sim.Pass()
+		if got := readPodAnnotation(sim, renewedAtAnnotation); got != formatTime(start.Add(renewed)) {
+			t.Fatalf("after %s the annotation is %q\n%s", sim.Now().Sub(start), got, sim.Transcript())
+		}
+	}
+	putExpiringPod(sim, "high", 3*time.Hour)
+	putExpiringPod(sim, "low", 9*time.Hour)
+	sim.Advance(2 * time.Hour)
+	expect(2 * time.Hour)
+
+	sim.Remove("Pod/high")
+	putExpiringPod(sim, "high", 3*time.Hour)
+	sim.Advance(2 * time.Hour)
+	expect(2 * time.Hour) // high is due again
+
+	sim.Remove("Pod/low")
+	putExpiringPod(sim, "low", 9*time.Hour)
+	expect(4 * time.Hour)
+}
+
 func TestPodsRollOnceBeforeTheyExpire(t *testing.T) {
 	for _, meta := range []string{"", "labels: {restarter.kubedoop.dev/enable: 'true'}"} {
 		in := withVolumes(secretVolume("class: auto"), "")
@@ -139,10 +182,7 @@ func TestPodsRollOnceBeforeTheyExpire(t *testing.T) {
 		sim := in.simulate(t)
 		start := sim.Now()
 		startPod := func(name string, lifetime time.Duration) {
-			pod := &corev1.Pod{ObjectMeta: workload.ViewOf(sim.Object("StatefulSet/c-db-a")).Template.ObjectMeta}
-			pod.Namespace, pod.Name, pod.CreationTimestamp = "ns", name, metav1.NewTime(sim.Now())
-			pod.Annotations[platform.ExpiresAtPrefix+"v"] = formatTime(sim.Now().Add(lifetime))
-			sim.Put(pod)
+			putExpiringPod(sim, name, lifetime)
 			sim.Ready("StatefulSet/c-db-a", "Deployment/c-web-b")
 			sim.Pass()
 		}

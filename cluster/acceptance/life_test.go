@@ -13,11 +13,14 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/cluster"
 	"github.com/armature-go/armature/cluster/configfile"
+	"github.com/armature-go/armature/cluster/sidecar"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/resource"
@@ -57,6 +60,20 @@ func TestAllKindsRunStopAndGo(t *testing.T) {
 	}
 	f.expect("Store/c", "{.metadata.finalizers}{.status.roleGroups}{.status.groups}{.status.pods}", "0/0")
 	sameClaims()
+}
+
+func TestAllKindsWithSidecarsPassPodSecurity(t *testing.T) {
+	f := prepare(t)
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.ns}}
+	f.must(f.client.Patch(t.Context(), namespace, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"pod-security.kubernetes.io/enforce":"restricted"}}}`))))
+	f.create("ConfigMap/jmx-exporter-config", "data: {config.yaml: '{}'}")
+	f.restart(withCatalog(func(c *catalog, _ map[string]string) {
+		for i := range c.Roles {
+			c.Roles[i].Sidecars = []sidecar.Sidecar{sidecar.JMXExporter{}.Sidecar(), {Container: corev1.Container{Name: "prepare"}, RunsOnce: true}}
+		}
+	}))
+	f.create("Store/c", "spec: {roles: {"+db("")+", "+web+", agent: {roleGroups: {a: {}}}, task: {roleGroups: {a: {}}}}}")
+	f.expectReady()
 }
 
 func TestPause(t *testing.T) {

@@ -109,7 +109,7 @@ func TestPrintedRulesFollowTheFeatures(t *testing.T) {
 		}
 		return strings.Join(slices.Sorted(slices.Values(writable)), " ")
 	}
-	const common = "configmaps daemonsets deployments events jobs persistentvolumeclaims poddisruptionbudgets %sserviceaccounts services statefulsets"
+	const common = "configmaps daemonsets deployments events jobs networkpolicies persistentvolumeclaims poddisruptionbudgets %sserviceaccounts services statefulsets"
 	assertEqual(t, "with pod rules and Secrets", listWritable(), fmt.Sprintf(common, "rolebindings roles secrets "))
 	f.ns = minimalProgram
 	assertEqual(t, "without them", listWritable(), fmt.Sprintf(common, ""))

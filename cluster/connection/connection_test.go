@@ -82,6 +82,7 @@ func TestS3(t *testing.T) {
 		"inline: {host: s3.example, port: 443, tls: {}, " + login + "}",
 		"inline: {host: 'https://u:p@s3.example', " + login + "}",
 		"inline: {host: s3.example, port: 65536, " + login + "}",
+		"inline: {host: s3.example, region: '${ENV:SECRET}', " + login + "}",
 		"inline: {host: s3.example}",
 		"inline: {host: s3.example, tls: {verification: {}}, " + login + "}",
 		"inline: {host: s3.example, tls: {verification: {server: {}}}, " + login + "}",
@@ -127,6 +128,7 @@ func TestAuthentication(t *testing.T) {
 		"two":      "ldap: {hostname: ldap.example}, tls: {}",
 		"tls":      "tls: {}",
 		"static":   "static: {userCredentialsSecret: {name: users}}",
+		"users":    "static: {userCredentialsSecret: {name: half}}",
 		"kerberos": "kerberos: {kerberosStorageClass: realm}",
 	} {
 		objects = append(objects, parse[*authv1.AuthenticationClass]("metadata: {name: "+name+"}, spec: {provider: {"+provider+"}}"))
@@ -149,6 +151,8 @@ func TestAuthentication(t *testing.T) {
 	out.add("kerberos", err, k.Material, k.Env)
 	_, err = r.StaticUsers(use, class("static"))
 	out.add("static", err, connection.Material{})
+	users, err := r.StaticUsers(use, class("users"))
+	out.add("users", err, connection.Material{}, users.GetName())
 	armaturetest.Golden(t, "testdata/authentication.txt", out.String())
 }
 

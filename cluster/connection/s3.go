@@ -3,10 +3,13 @@ package connection
 import (
 	"cmp"
 	"errors"
+	"regexp"
 	"strings"
 
 	s3v1 "github.com/armature-go/armature/api/s3/v1alpha1"
 )
+
+var regionPattern = regexp.MustCompile(`^[-\w]*$`)
 
 // S3 is an object store.
 type S3 struct {
@@ -46,6 +49,9 @@ func (r Resolver) resolveS3(use Use, namespace string, from s3v1.Connection) (S3
 		func(c *s3v1.S3Connection) *s3v1.S3ConnectionSpec { return &c.Spec })
 	if err != nil {
 		return S3{}, err
+	}
+	if !regionPattern.MatchString(c.spec.Region) { // products expand variables in their files
+		return S3{}, c.use.newInvalidError("the region is no name", "use letters, digits, - and _")
 	}
 	s := S3{Region: cmp.Or(c.spec.Region, "us-east-1"), PathStyle: c.spec.PathStyle || isIP(c.spec.Host)}
 	s.AccessKey, s.SecretKey = s.addCredentials(c.use, c.spec.Credentials, "ACCESS_KEY", "SECRET_KEY")

@@ -6,11 +6,18 @@ package platform
 
 // Directories in containers.
 const (
-	RootDir     = "/kubedoop"
-	MountDir    = RootDir + "/mount"
-	SecretDir   = RootDir + "/secret"
-	ListenerDir = RootDir + "/listener"
-	LogDir      = RootDir + "/log"
+	RootDir        = "/kubedoop"
+	ConfigDir      = RootDir + "/config"
+	DataDir        = RootDir + "/data"
+	JMXDir         = RootDir + "/jmx"
+	KerberosDir    = RootDir + "/kerberos"
+	ListenerDir    = RootDir + "/listener"
+	LogDir         = RootDir + "/log"
+	SecretDir      = RootDir + "/secret"
+	TLSDir         = RootDir + "/tls"
+	MountDir       = RootDir + "/mount"
+	ConfigMountDir = MountDir + "/config"
+	LogMountDir    = MountDir + "/log"
 )
 
 // Labels.
@@ -24,8 +31,12 @@ const (
 	SecretClassLabel    = secretDriver + "/class" // offers a Secret to a class with the backend k8sSearch
 )
 
-// ExpiresAtPrefix begins the annotations of a pod that say by when it has to be replaced, in RFC 3339.
-const ExpiresAtPrefix = "restarter.kubedoop.dev/expires-at."
+// Prefixes of the annotations of pods.
+const (
+	ExpiresAtPrefix      = "restarter.kubedoop.dev/expires-at." // by when the pod has to be replaced, in RFC 3339
+	SecretStampPrefix    = "secret.restarter.kubedoop.dev/"     // the restarter's stamp for a Secret that the pod reads
+	ConfigMapStampPrefix = "configmap.restarter.kubedoop.dev/"  // the same for a ConfigMap
+)
 
 // ClusterDomain ends the DNS names in the certificates that the secret driver issues.
 const ClusterDomain = "cluster.local"

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/armature-go/armature/cluster/platform"
 )
 
 // JMXExporter is Prometheus' JMX exporter as a process of its own. It serves the port named metrics.
@@ -18,7 +20,7 @@ type JMXExporter struct {
 
 // Sidecar returns the container jmx-exporter.
 func (j JMXExporter) Sidecar() Sidecar {
-	const volume, dir, file = "jmx-exporter-config", "/kubedoop/mount/config/jmx-exporter", "config.yaml"
+	const volume, dir, file = "jmx-exporter-config", platform.ConfigMountDir + "/jmx-exporter", "config.yaml"
 	port := cmp.Or(j.Port, 5556)
 	return Sidecar{
 		Volumes: []corev1.Volume{newConfigVolume(volume, cmp.Or(j.ConfigMap, volume), file)},
@@ -35,5 +37,5 @@ func (j JMXExporter) Sidecar() Sidecar {
 // JMXAgentOption returns the JVM option that loads the exporter of a Kubedoop image, with one of the
 // image's files of rules.
 func JMXAgentOption(port int32, rulesFile string) string {
-	return fmt.Sprintf("-javaagent:/kubedoop/jmx/jmx_prometheus_javaagent.jar=%d:/kubedoop/jmx/%s", port, rulesFile)
+	return fmt.Sprintf("-javaagent:%s/jmx_prometheus_javaagent.jar=%d:%[1]s/%[3]s", platform.JMXDir, port, rulesFile)
 }

@@ -45,6 +45,16 @@ func TestProxyNeedsOnePolicy(t *testing.T) {
 	}
 }
 
+func TestCookieSecretComesOnlyFromRandomness(t *testing.T) {
+	random := strings.Repeat("ab", 16)
+	if got, err := sidecar.GenerateCookieSecret(strings.NewReader(random)); err != nil || string(got) != encode([]byte(random)) {
+		t.Errorf("got %s, %v", got, err)
+	}
+	if _, err := sidecar.GenerateCookieSecret(strings.NewReader(random[1:])); err == nil {
+		t.Error("31 bytes are enough")
+	}
+}
+
 var encode = base64.RawURLEncoding.EncodeToString
 
 // provider logs in whoever the header Email names.

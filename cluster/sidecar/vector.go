@@ -45,7 +45,7 @@ func (v Vector) Sidecar() Sidecar {
 			VolumeMounts: []corev1.VolumeMount{
 				{Name: logging.VolumeName, MountPath: platform.LogDir, ReadOnly: true},
 				{Name: config.Name, MountPath: "/etc/vector", ReadOnly: true},
-				{Name: data.Name, MountPath: "/kubedoop/vector/var"},
+				{Name: data.Name, MountPath: platform.RootDir + "/vector/var"},
 			},
 			LivenessProbe: &corev1.Probe{ProbeHandler: newHTTPCheck(port, "/metrics"), InitialDelaySeconds: 15, PeriodSeconds: 20, TimeoutSeconds: 5, FailureThreshold: 6},
 		},

@@ -2,6 +2,7 @@ package examples_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -9,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -45,7 +49,15 @@ func TestHDFSSample(t *testing.T) { checkSample(t, hdfs.Product()) }
 
 func TestHiveSample(t *testing.T) { checkSample(t, hive.Product()) }
 
-// checkSample renders the sample as the API server has stored it, and creates its objects in a dry run.
+// warningsFail makes the warnings of the API server fail a test.
+type warningsFail struct{ *testing.T }
+
+func (t warningsFail) HandleWarningHeaderWithContext(_ context.Context, _ int, _, text string) {
+	t.Error(text)
+}
+
+// checkSample renders the sample as the API server has stored it, and creates its objects in a dry
+// run, in which admission holds their pods against the Pod Security Standard "restricted".
 func checkSample[T component.Owner, C cluster.Config](t *testing.T, product cluster.Product[T, C]) {
 	t.Helper()
 	t.Parallel()
@@ -63,10 +75,17 @@ func checkSample[T component.Owner, C cluster.Config](t *testing.T, product clus
 		t.Fatal(err)
 	}
 	armaturetest.Golden(t, product.Name+"/testdata/sample.yaml", strings.ReplaceAll(world.Render(t, components...), owner.GetNamespace(), "default"))
+	cfg := server.Config()
+	cfg.WarningHandlerWithContext = warningsFail{t}
+	strict, err := client.New(cfg, client.Options{Scheme: c.Scheme()})
+	restrict := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"pod-security.kubernetes.io/warn":"restricted"}}}`))
+	if err := errors.Join(err, c.Patch(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: owner.GetNamespace()}}, restrict)); err != nil {
+		t.Fatal(err)
+	}
 	for _, part := range components {
 		objects, err := component.Preview(world.Scheme, part)
 		for _, obj := range objects {
-			err = errors.Join(err, c.Create(t.Context(), obj, client.DryRunAll))
+			err = errors.Join(err, strict.Create(t.Context(), obj, client.DryRunAll))
 		}
 		if err != nil {
 			t.Errorf("%s: %v", part.Name, err)

@@ -64,7 +64,8 @@ func (b *catalogBuilder) connectDatabase(catalog v1alpha1.Catalog, values map[st
 	if wanted := catalogTypes[db.Driver]; catalog.Type != wanted {
 		return &condition.InvalidError{Field: use.Field, Problem: fmt.Sprintf("its driver %s does not fit the type %s", db.Driver, catalog.Type), Fix: "set the type to " + wanted}
 	}
-	if db.Driver != databasev1.Postgres { // these connectors show each database as a schema, and refuse one in the URL
+	if db.Driver != databasev1.Postgres && db.Name != "" { // these connectors refuse a database in the URL
+		b.derived.Warnings["DatabaseIgnored"] = use.Field + ": the catalog shows every database that its user may see, not only " + db.Name
 		db.Name = ""
 	}
 	if b.addMaterial(db.Material); db.Driver == databasev1.MySQL {

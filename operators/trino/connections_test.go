@@ -19,8 +19,10 @@ import (
 	"github.com/armature-go/armature/api/crd"
 	databasev1 "github.com/armature-go/armature/api/database/v1alpha1"
 	s3v1 "github.com/armature-go/armature/api/s3/v1alpha1"
+	secretsv1 "github.com/armature-go/armature/api/secrets/v1alpha1"
 	"github.com/armature-go/armature/armaturetest"
 	"github.com/armature-go/armature/armaturetest/producttest"
+	"github.com/armature-go/armature/operators/trino"
 	"github.com/armature-go/armature/operators/trino/v1alpha1"
 )
 
@@ -77,6 +79,30 @@ func applyFile(t *testing.T, c client.Client, file, namespace string) {
 		must(t, yaml.Unmarshal([]byte(document), obj))
 		obj.SetNamespace(namespace)
 		must(t, c.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(obj), client.FieldOwner("test")))
+	}
+}
+
+func TestMySQLAndMariaDBCatalogs(t *testing.T) {
+	class, secret := &secretsv1.SecretClass{}, &corev1.Secret{}
+	must(t, yaml.UnmarshalStrict([]byte(`{metadata: {name: login}, spec: {backend: {k8sSearch: {searchNamespace: {pod: {}}}}}}`), class))
+	must(t, yaml.UnmarshalStrict([]byte(`{metadata: {namespace: data, name: s, labels: {secrets.kubedoop.dev/class: login}}, data: {username: eA==, password: eA==}}`), secret))
+	for _, driver := range []string{"mysql", "mariadb"} {
+		sales := producttest.ReadFile[*v1alpha1.TrinoCluster](t, "sample.yaml", "data")
+		sales.Spec.Catalogs = nil
+		must(t, yaml.UnmarshalStrict(fmt.Appendf(nil, `catalogs: [{name: shop, type: %s, database: {inline: {driver: %[1]s, host: db, database: shop, credentials: {secretClass: login}}}}]`, driver), &sales.Spec))
+		got := producttest.Render(t, trino.Product(), sales, class, secret)
+		if !strings.Contains(got, "jdbc:"+driver+"://db:3306") || strings.Contains(got, "3306/shop") || !strings.Contains(got, "connector.name="+driver) {
+			t.Errorf("%s:\n%s", driver, got)
+		}
+	}
+}
+
+func TestMissingConnectionHoldsBackNoStop(t *testing.T) {
+	sales := producttest.ReadFile[*v1alpha1.TrinoCluster](t, "sample.yaml", "data")
+	useConnections(sales)
+	must(t, yaml.UnmarshalStrict([]byte(`clusterOperation: {stopped: true}`), &sales.Spec))
+	if got := producttest.Render(t, trino.Product(), sales); strings.Count(got, "kind: StatefulSet") != 3 {
+		t.Error(got)
 	}
 }
 

@@ -43,8 +43,11 @@ func deriveFiles(c *trinoCluster, g *group, facts *resource.Facts) (cluster.Deri
 		derived.Files = append(derived.Files, configfile.File{Path: "access-control.properties", Values: map[string]any{"access-control.name": "allow-all"}})
 	}
 	addCertificate(c, g, facts, &derived)
-	err := errors.Join(addLogin(c, g, facts, &derived), addCatalogs(c, facts, &derived))
-	return derived, err
+	loginErr, catalogErr := addLogin(c, g, facts, &derived), addCatalogs(c, facts, &derived)
+	if g.Stopped && condition.IsWait(catalogErr) { // a stop needs no connection
+		catalogErr = nil
+	}
+	return derived, errors.Join(loginErr, catalogErr)
 }
 
 func deriveServerProperties(c *trinoCluster, g *group) map[string]any {

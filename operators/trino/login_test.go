@@ -52,6 +52,18 @@ func TestClientsReachOnlyTheProxy(t *testing.T) {
 	}
 }
 
+func TestLoginOptionsReachTheProxy(t *testing.T) {
+	sales, existing := newLoginSample(t)
+	sales.Spec.ClusterConfig.TLSSecretName, sales.Spec.ClusterConfig.Login.BehindTLS = "", true
+	must(t, yaml.UnmarshalStrict([]byte(`spec: {provider: {oidc: {providerHint: Keycloak, tls: {verification: {none: {}}}}}}`), existing[0]))
+	got := strings.Join(strings.Fields(producttest.Render(t, trino.Product(), sales, existing...)), " ")
+	for _, want := range []string{`_COOKIE_SECURE value: "true"`, `_PROVIDER value: keycloak-oidc`, `_SSL_INSECURE_SKIP_VERIFY value: "true"`} {
+		if !strings.Contains(got, "OAUTH2_PROXY"+want) {
+			t.Errorf("the proxy lacks %s", want)
+		}
+	}
+}
+
 func TestAdmissionRefusesBadLogins(t *testing.T) {
 	for spec, want := range map[string]string{
 		`clusterConfig: {login: {emailDomains: ["*"]}}`:  "not an email domain",

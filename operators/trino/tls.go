@@ -42,7 +42,7 @@ func addCertificate(c *trinoCluster, g *group, facts *resource.Facts, derived *c
 				settings.TLSSecretClass + "; check that its Secret has the certificate, and is in a namespace that the operator watches"
 		}
 	case settings.TLSSecretName != "":
-		derived.TLSSecrets = append(derived.TLSSecrets, settings.TLSSecretName)
+		derived.TLSSecrets = map[string]string{"spec.clusterConfig.tlsSecretName": settings.TLSSecretName}
 		derived.AddPodEdit(func(template *corev1.PodTemplateSpec, main *corev1.Container) {
 			source := corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: settings.TLSSecretName}}
 			template.Spec.Volumes = append(template.Spec.Volumes, corev1.Volume{Name: tlsVolume, VolumeSource: source})

@@ -40,7 +40,7 @@ const (
 	workers      = "workers"
 
 	configDir = "/etc/trino"
-	tlsDir    = platform.RootDir + "/" + tlsVolume
+	tlsDir    = platform.TLSDir
 	keystore  = "/tmp/keystore.pem"
 )
 

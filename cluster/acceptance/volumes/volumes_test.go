@@ -144,9 +144,10 @@ func TestPodsSpeakTLSAndRollBeforeExpiry(t *testing.T) {
 		kubectl("client.none: SecretClass none does not exist; create it", conditions)
 		kubectl("SecretClass broken: its Secret default/none does not exist", conditions)
 
-		renewed, err := time.Parse(time.RFC3339, kubectl("Z", `get pod c-server-tls-0 -o jsonpath={.metadata.annotations.armature\.dev/certificates-renewed-at}`))
+		stamps := kubectl("Z,", `get pod c-server-tls-0 -o jsonpath={.metadata.annotations.armature\.dev/certificates-renewed-at},{.metadata.creationTimestamp}`)
+		renewed, err := time.Parse(time.RFC3339, strings.Split(stamps, ",")[1])
 		if err != nil || !renewed.Before(end) {
-			t.Errorf("renewed at %s (%v), and the certificate ended at %s", renewed, err, end)
+			t.Errorf("the new pod was created at %s (%v), and the certificate ended at %s", renewed, err, end)
 		}
 		if ip, next := call(shared); ip != ownIP || !next.After(end) {
 			t.Errorf("the address %s became %s, and the end %s became %s", ownIP, ip, end, next)
