@@ -316,7 +316,7 @@ func (b *build) setDefaults(o *Object) {
 // applyTraits applies the traits of a component in order, and returns the objects that they add.
 func (b *build) applyTraits(ctx context.Context, compiled *Compiled, objects []*Object) (added []*Object, problems schema.Problems) {
 	c := compiled.Component
-	for _, t := range c.Traits {
+	for _, t := range b.sortTraits(c.Traits) {
 		handler := b.registry.traits[t.Type]
 		if defined := b.registry.capabilities[t.Type]; handler == nil && defined != nil {
 			problems = append(problems, t.Origin.newProblem(schema.TypeUnhandled, fmt.Sprintf("traits of type %s are defined in %s, and this program cannot carry them out", t.Type, defined.File()), "leave it out, or build with a program that has a handler for it")...)
@@ -351,6 +351,19 @@ func (b *build) applyTraits(ctx context.Context, compiled *Compiled, objects []*
 		added = append(added, more...)
 	}
 	return added, problems
+}
+
+// sortTraits returns the traits in the order in which they apply.
+func (b *build) sortTraits(traits []Trait) []Trait {
+	var first, last []Trait
+	for _, t := range traits {
+		if handler := b.registry.traits[t.Type]; handler != nil && handler.About().AppliesLast {
+			last = append(last, t)
+		} else {
+			first = append(first, t)
+		}
+	}
+	return append(first, last...)
 }
 
 // scope returns the scope of a kind; empty if it is unknown.

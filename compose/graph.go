@@ -61,6 +61,7 @@ func (r objectGraph) checkConflicts() schema.Problems {
 				problems = append(problems, obj.locateProblems(schema.Problems{{
 					Code: schema.ObjectClaim, Path: schema.At("metadata", "name"),
 					Message: fmt.Sprintf("%s %s has the %s, and so has %s %s, made of %s", obj.GVK().Kind, obj.Name(), claim, first.GVK().Kind, first.Name(), first.describeOrigin()),
+					Hint:    "change or remove one of them",
 				}})...)
 				continue
 			}

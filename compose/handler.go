@@ -23,6 +23,9 @@ type About struct {
 	// NullErases lets a null in a trait erase what the profile renders. New types should set it.
 	// Without it the null counts as absent and gets a warning, as stored documents may expect.
 	NullErases bool
+
+	// AppliesLast applies a trait after the others of its component, so that it sees all objects that they add.
+	AppliesLast bool
 }
 
 func (a About) validationSchema() *schema.Property {

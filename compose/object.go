@@ -215,8 +215,8 @@ func (o *Object) locateProblems(problems schema.Problems) schema.Problems {
 		if p.File != "" { // it is about the definition of the kind
 			continue
 		}
-		if by := o.defaultedBy(p.Path); by != "" && p.Hint == "" {
-			p.Hint = by + defaultReason
+		if by := o.defaultedBy(p.Path); by != "" && !strings.Contains(p.Hint, defaultReason) {
+			p.Hint = strings.TrimSuffix(by+defaultReason+"; "+p.Hint, "; ")
 		}
 		if o.Inline != nil {
 			o.Inline.locateProblem(o, p)

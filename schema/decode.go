@@ -178,7 +178,7 @@ func (c *checker) checkValue(p *Property, v any) {
 		for i, item := range v {
 			c.withStep(Step{Index: i, Item: true}, func() {
 				if item == nil {
-					c.report(ValueNull, "an item of a list cannot be null", "")
+					c.report(ValueNull, "an item of a list cannot be null", "give it a value, or remove it")
 				}
 				c.checkValue(items, item)
 			})
@@ -261,7 +261,7 @@ func (c *checker) checkReserved(p *Property, v any) {
 			if declared, ok := p.Properties[name]; ok {
 				c.withStep(Step{Key: name}, func() {
 					if declared.Reserved {
-						c.report(FieldReserved, "only the platform may set this field", "")
+						c.report(FieldReserved, "only the platform may set this field", "remove it")
 					}
 					c.checkReserved(&declared, v[name])
 				})

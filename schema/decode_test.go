@@ -99,8 +99,8 @@ empty: {}
 		{"a choice of the wrong type", "storage: {size: 1Gi}\nmode: 7\nlevel: '1'\n", "2:7 value.type mode: this is an integer, and has to be a string; write one of async, sync\n3:8 value.type level: this is a string, and has to be an integer; take it out of the quotes"},
 		{"Norway", "storage: {size: 1Gi}\ncountry: no\n", "2:10 value.type country: this is a boolean, and has to be a string; YAML reads no as false; put it in quotes"},
 		{"a list for an object", "storage:\n- size: 1Gi\n", "1:1 value.type storage: this is a list, and has to be an object"},
-		{"a null in a list", "storage: {size: 1Gi}\nspaces: [{name: a}, null]\n", "2:21 value.null spaces[1]: an item of a list cannot be null"},
-		{"a null in a list nobody knows", "storage: {size: 1Gi}\nlabels: {a: [[null]]}\n", "2:15 value.null labels.a[0][0]: an item of a list cannot be null"},
+		{"a null in a list", "storage: {size: 1Gi}\nspaces: [{name: a}, null]\n", "2:21 value.null spaces[1]: an item of a list cannot be null; give it a value, or remove it"},
+		{"a null in a list nobody knows", "storage: {size: 1Gi}\nlabels: {a: [[null]]}\n", "2:15 value.null labels.a[0][0]: an item of a list cannot be null; give it a value, or remove it"},
 		{"not in the set", "storage: {size: 1Gi}\nmode: asinc\nlevel: 3\n", "2:7 value.enum mode: this is \"asinc\", and has to be one of async, sync; did you mean async?\n3:8 value.enum level: this is 3, and has to be one of 1, 2"},
 		{"several items", "storage: {size: 1Gi}\nspaces:\n- nam: a\n- name: 1\n- x\n", "3:3 field.unknown spaces[0].nam: there is no such field; did you mean name?\n4:9 value.type spaces[1].name: this is an integer, and has to be a string; put it in quotes\n5:3 value.type spaces[2]: this is a string, and has to be an object"},
 		{"an empty document", "~", "1:1 field.required storage: this field is required"},
@@ -118,7 +118,7 @@ empty: {}
 
 func TestReservedFieldsAreFoundWhereverTheyAre(t *testing.T) {
 	d, _ := read(t, "class: null\nkind: x\nstorage: {class: a}\nspaces: [{name: a}, {class: b}]\n")
-	want := "1:1 field.reserved class: only the platform may set this field\n4:22 field.reserved spaces[1].class: only the platform may set this field\n3:11 field.reserved storage.class: only the platform may set this field"
+	want := "1:1 field.reserved class: only the platform may set this field; remove it\n4:22 field.reserved spaces[1].class: only the platform may set this field; remove it\n3:11 field.reserved storage.class: only the platform may set this field; remove it"
 	if got := lines(d.LocateProblems(database.CheckReserved(d.Value, nil))); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}

@@ -71,6 +71,20 @@ func (u *Update) FindForeign() (found string) {
 	return found
 }
 
+// FindReplaced returns one of the given files that the update would replace or remove, or "". It
+// ignores those that do not exist.
+func (u *Update) FindReplaced(files []string) string {
+	dir, err := os.Stat(u.dir)
+	for _, file := range files {
+		resolved, resolveErr := filepath.EvalSymlinks(file)
+		parent, _ := os.Stat(filepath.Dir(resolved))
+		if _, isOurs := u.isListed[filepath.Base(resolved)]; isOurs && err == nil && resolveErr == nil && os.SameFile(dir, parent) {
+			return file
+		}
+	}
+	return ""
+}
+
 func (u *Update) join(name string) string { return filepath.Join(u.dir, filepath.FromSlash(name)) }
 
 func (u *Update) checkPath(name string) error {

@@ -159,12 +159,15 @@ const (
 type pruneProtection struct{}
 
 func (pruneProtection) About() compose.About {
-	return property.About("prune-protection", "keeps the component's objects when it is removed", nil)
+	about := property.About("prune-protection", "keeps the component's objects, and the claims of its traits, when it is removed", nil)
+	about.AppliesLast = true
+	return about
 }
 
 func (pruneProtection) Apply(in compose.TraitInput) ([]*compose.Object, schema.Problems) {
 	const by = "the trait prune-protection"
-	for _, o := range in.Objects {
+	claims := slices.DeleteFunc(slices.Clone(in.Added), func(o *compose.Object) bool { return o.GVK().Kind != "PersistentVolumeClaim" })
+	for _, o := range slices.Concat(in.Objects, claims) {
 		options, _, _ := unstructured.NestedString(o.Tree, "metadata", "annotations", argoOptions)
 		if metadata, _ := o.Tree["metadata"].(map[string]any); metadata["annotations"] == nil {
 			delete(metadata, "annotations") // charts often leave a null, which Set would not replace

@@ -91,7 +91,8 @@ func (p *Package) declare(fields map[string]any, at schema.Path) schema.Problems
 	if !namePattern.MatchString(name) {
 		return schema.Problems{{Code: schema.ValueFormat, Path: at.Field("name"), Message: "no placeholder can have this name", Hint: "use letters, digits, _, - and ."}}
 	}
-	declared := schema.Property{Type: schema.Type(fmt.Sprint(fields["type"])), Default: fields["default"]}
+	declared := schema.Property{Type: schema.Type(fmt.Sprint(fields["type"]))}
+	declared.Default = keepSpelling(declared.Type, fields["default"], p.document.Spellings(at)["default"])
 	declared.Required, _ = fields["required"].(bool)
 	declared.Description, _ = fields["description"].(string)
 	p.names, p.parameters[name] = append(p.names, name), declared

@@ -32,6 +32,21 @@ func Example() {
 	// Output: map[host:test.example.org ports:[80 443]]
 }
 
+func TestStringsKeepTheirSpelling(t *testing.T) {
+	for _, text := range []string{"010", "0x1F", "1_000", "1.10", "1e3", "no", "True"} {
+		pkg, _ := parameter.Read(parse(header + "  - {name: a, type: string}\n  - {name: b, type: string, default: " + text + "}"))
+		values, problems := pkg.Resolve([]*schema.Document{parse("a: " + text)}, nil)
+		if problems.Failed() {
+			t.Fatal(problems.Text())
+		}
+		doc := parse("- ${a}\n- ${b}")
+		values.Substitute(doc)
+		if diff := cmp.Diff([]any{text, text}, doc.Value); diff != "" {
+			t.Error(diff)
+		}
+	}
+}
+
 func TestDefaultsCannotGrowWithoutBound(t *testing.T) {
 	for _, form := range []string{`string, default: "${p%d}${p%[2]d}"`, `array, default: ["${p%d}", "${p%[2]d}"]`} {
 		var b strings.Builder

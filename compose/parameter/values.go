@@ -59,8 +59,9 @@ func (r resolver) addFile(doc *schema.Document) schema.Problems {
 		return schema.Problems{{Code: schema.ValueType, Message: "the values are no mapping", Hint: "write a line name: value for each parameter"}}
 	}
 	var problems schema.Problems
+	spellings := doc.Spellings(nil)
 	for _, name := range sortedKeys(fields) {
-		if problems = append(problems, r.add(doc.File, name, fields[name])...); len(problems) >= maxProblems {
+		if problems = append(problems, r.add(doc.File, name, keepSpelling(r.parameters[name].Type, fields[name], spellings[name]))...); len(problems) >= maxProblems {
 			break
 		}
 	}
@@ -126,6 +127,15 @@ var typeHints = map[schema.Type]string{
 	schema.Boolean: "write true or false",
 	schema.Array:   "write a list, such as [a, b]",
 	schema.Object:  "write a mapping, such as {a: b}",
+}
+
+// keepSpelling gives a string parameter the text that YAML has read as a number or a boolean, such as
+// 1.10, 010 or no.
+func keepSpelling(want schema.Type, value any, spelling string) any {
+	if _, isString := value.(string); isString || spelling == "" || want != schema.String {
+		return value
+	}
+	return spelling
 }
 
 // convert returns a value in the type of its parameter. Null stays null.

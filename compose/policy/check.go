@@ -76,8 +76,23 @@ type checker struct {
 	guessing bool // the values at hand only look like those of a pod
 }
 
+const (
+	lowerIt  = "lower it, or have the policy changed"
+	removeIt = "remove it, or have the policy changed"
+)
+
+// hints say what to do about a problem, by its code.
+var hints = map[schema.Code]string{
+	schema.PolicyReplicas: lowerIt, schema.PolicyCPU: lowerIt, schema.PolicyMemory: lowerIt, schema.PolicyStorage: lowerIt,
+
+	schema.PolicyPrivileged: removeIt, schema.PolicyLinuxCapability: removeIt, schema.PolicyHostProcess: removeIt, schema.PolicyHostNamespace: removeIt,
+	schema.PolicyHostPath: removeIt, schema.PolicyHostPort: removeIt, schema.PolicySysctl: removeIt, schema.PolicyProcMount: removeIt,
+
+	schema.ResourceBlock: "change the request or the limit",
+}
+
 func (c *checker) report(code schema.Code, at schema.Path, message string) {
-	c.problems = append(c.problems, schema.Problem{Code: code, Path: slices.Clone(at), Message: message})
+	c.problems = append(c.problems, schema.Problem{Code: code, Path: slices.Clone(at), Message: message, Hint: hints[code]})
 }
 
 func (c *checker) checkReplicas(tree map[string]any, row Row) {

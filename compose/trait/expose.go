@@ -76,6 +76,9 @@ func (r exposeRule) Lower(in compose.Element) (compose.Lowered, schema.Problems)
 		return compose.Lowered{}, problems
 	}
 	c := &call{TraitInput: compose.TraitInput{Component: in.Component, Properties: in.Properties}, value: lint.Of(in.Properties)}
+	if in.Trait.Properties["authSigninURL"] != nil && !c.Has("allowedGroups") { // a profile may set it for all routes
+		c.report(schema.ValueInvalid, schema.At("authSigninURL"), "without allowedGroups the route asks nobody to sign in", "add allowedGroups, or remove this field")
+	}
 	lower := c.lowerToIngress
 	if c.Get("controllerType").Is("gateway") {
 		lower = c.lowerToHTTPRoutes

@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 
 	"github.com/armature-go/armature/cmd/armature/source"
@@ -16,6 +17,7 @@ import (
 	"github.com/armature-go/armature/compose/delivery"
 	"github.com/armature-go/armature/compose/gitops"
 	"github.com/armature-go/armature/compose/netpol"
+	"github.com/armature-go/armature/compose/parameter"
 	"github.com/armature-go/armature/compose/raw"
 	"github.com/armature-go/armature/compose/trait"
 	"github.com/armature-go/armature/compose/workload"
@@ -36,6 +38,16 @@ type Options struct {
 	Definitions   []crd.Source
 	Digests       *Digests        // gets all inputs but Definitions; may be nil
 	Build         compose.Options // Profile, Policy, Definitions and Load of it are set here
+}
+
+// Inputs returns the files that the options name, and those that a package among them may have.
+func (o Options) Inputs() []string {
+	platform := o.PlatformFiles
+	all := slices.Concat(o.Files, o.Parameters.Files, platform.Overlays, platform.Capabilities, []string{platform.Profile, platform.Policy})
+	for _, name := range o.Files {
+		all = append(all, filepath.Join(name, "app.yaml"), filepath.Join(name, parameter.File), filepath.Join(filepath.Dir(name), parameter.File))
+	}
+	return all
 }
 
 // Result is the result of a build.

@@ -42,9 +42,10 @@ func applyCommand() *cobra.Command {
 
 It checks all objects as diff does, and writes nothing if one has a problem.
 Then it applies them in order, without waiting for pods, and deletes the objects
-that an application no longer has. It keeps namespaces, definitions, claims and
-objects with prune-protection. The ConfigMap armature-<application> lists an
-application's objects; nothing runs in the cluster.`,
+that an application no longer has. It keeps namespaces, definitions, volumes,
+claims, PostgreSQL clusters and objects with prune-protection. The ConfigMap
+armature-<application> lists an application's objects; nothing runs in the
+cluster.`,
 		Example: `  armature apply shop.yaml --profile prod.yaml
   armature apply shop/ --values staging.yaml --namespace staging`,
 	}

@@ -159,6 +159,25 @@ func TestApplyPrunesByIdentity(t *testing.T) {
 	s.run("diff", cli.Done, a...)
 }
 
+func TestApplyKeepsWhatHoldsData(t *testing.T) {
+	s := newSite(t)
+	s.cluster.InstallCRDs(t, os.DirFS(operators(t)[0]))
+	s.run("apply", cli.Done, secretNamed("a"),
+		"apiVersion: postgresql.cnpg.io/v1, kind: Cluster, spec: {instances: 1, storage: {size: 1Gi}}",
+		"apiVersion: v1, kind: PersistentVolumeClaim, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}",
+		"apiVersion: v1, kind: PersistentVolume, metadata: {name: NS}, spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: example.org, volumeHandle: a}}")
+	err := s.apply(func(r *http.Request) error {
+		if r.Method == http.MethodDelete && !strings.Contains(r.URL.Path, "/secrets/") {
+			t.Errorf("apply deletes %s", r.URL.Path)
+		}
+		return nil
+	}, secretNamed("b"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.wantSecrets("b")
+}
+
 func TestApplyStopsPruningWhenOvertaken(t *testing.T) {
 	s := newSite(t)
 	s.run("apply", cli.Done, secretNamed("a"))

@@ -48,6 +48,7 @@ parameters, which --values and --set fill in.`,
 			if err != nil {
 				return err
 			}
+			out.inputs = b.options.Inputs()
 			if err := out.write(cmd, b.format, r); err != nil || digests == "" {
 				return err
 			}

@@ -23,6 +23,7 @@ const (
 type destination struct {
 	dir, layout     string
 	prune, deletion bool
+	inputs          []string // files that the build has read
 }
 
 func (d *destination) addFlags(cmd *cobra.Command) {
@@ -65,6 +66,9 @@ func (d *destination) write(cmd *cobra.Command, format string, r application.Res
 	update, err := emit.PlanUpdate(d.dir, files)
 	if err != nil {
 		return err
+	}
+	if file := update.FindReplaced(d.inputs); file != "" {
+		return fmt.Errorf("the output would replace %s, which is an input\nname another directory, such as --out %s", file, filepath.Join(d.dir, "manifests"))
 	}
 	if d.prune {
 		return d.writeAndPrune(cmd, r, update)

@@ -28,7 +28,9 @@ var namespaceKind = runtimeschema.GroupKind{Kind: "Namespace"}
 var keptKinds = map[runtimeschema.GroupKind]string{
 	namespaceKind:                   "deleting it would delete everything in it",
 	{Kind: "PersistentVolumeClaim"}: "deleting it may delete its data",
+	{Kind: "PersistentVolume"}:      "deleting it may delete its data",
 
+	{Group: "postgresql.cnpg.io", Kind: "Cluster"}:                    "deleting it would delete its claims",
 	{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}: "deleting it would delete all objects of its kind",
 }
 

@@ -124,6 +124,7 @@ var (
 		{traits: with("expose", "hostnames: [a.example.com], sslRedirect: true")},
 		{traits: with("expose", "hostnames: [a.example.com], servicePort: 81")},
 		{traits: with("expose", "scope: internal, hostnames: [a.b.example.com]")},
+		{traits: with("expose", "scope: internal, hostnames: [a.example.com], authSigninURL: 'https://id.example.com'")},
 		{traits: with("expose", "scope: internal, hostnames: [a.example.com], annotations: {cert-manager.io/cluster-issuer: mine}")},
 		{traits: with("httproute", "parentRefs: [{name: a}], rules: [{filters: [{type: URLRewrite}]}]")},
 		{traits: with("ingress", "rules: [{host: a, paths: [{backend: b, port: 1, backendSelector: {matchLabels: {}}}]}]")},
@@ -145,12 +146,18 @@ var (
 	}
 )
 
+// selfExplaining are the codes whose message is the cure: the right spelling, or the text of a CRD's rule.
+var selfExplaining = []schema.Code{schema.FieldCase, schema.ValueRule}
+
 func TestBadInputGetsOneProblem(t *testing.T) {
 	var b strings.Builder
 	for _, in := range slices.Concat(invalid, refused) {
 		_, problems := in.build(t)
 		if len(problems) != 1 || !problems.Failed() || problems[0].Line == 0 || problems[0].Column == 0 || len(problems[0].Path) == 0 {
 			t.Errorf("%v: want one error with its place, got:\n%s", in, problems.Text())
+		}
+		if len(problems) == 1 && problems[0].Hint == "" && !slices.Contains(selfExplaining, problems[0].Code) {
+			t.Errorf("%v: the problem does not say what to do:\n%s", in, problems.Text())
 		}
 		fmt.Fprintln(&b, "#", strings.Join(strings.Fields(fmt.Sprint(in)), " "))
 		for _, p := range problems {
