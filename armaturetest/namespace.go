@@ -87,16 +87,17 @@ func (c *Cluster) InstallCRDs(tb testing.TB, dir fs.FS) {
 // against hanging, the test fails with the last result of check.
 func Eventually(tb testing.TB, timeout time.Duration, check func() (missing string)) {
 	tb.Helper()
-	deadline := time.Now().Add(timeout) //nolint:forbidigo // a test waits for a real cluster
+	start := time.Now() //nolint:forbidigo // a test waits for a real cluster
 	for {
 		missing := check()
 		if missing == "" {
 			return
 		}
-		if time.Now().After(deadline) { //nolint:forbidigo // as above
+		waited := time.Since(start) //nolint:forbidigo // as above
+		if waited > timeout {
 			tb.Fatalf("after %s: %s", timeout, missing)
 		}
-		time.Sleep(20 * time.Millisecond)
+		time.Sleep(min(20*time.Millisecond+waited/20, 200*time.Millisecond)) // polling slows down what it waits for
 	}
 }
 
