@@ -100,7 +100,7 @@ func runCommand(opts Options, level *slog.LevelVar, accountDir string) *cobra.Co
 	manifest.AddWebhookFlags(cmd, opts.Webhooks, (*webhook.Settings)(&settings.Webhooks))
 	cli.AdoptableKindsFlag(cmd, &settings.AdoptableKinds)
 	flags.DurationVar(&settings.Resync, "resync", 0, "how often to reconcile every custom resource although nothing has changed; 0 means every 10 hours")
-	flags.IntVarP(&verbosity, "verbose", "v", 0, "1 also logs decisions that change nothing")
+	flags.IntVarP(&verbosity, "verbose", "v", 0, "1 also logs decisions that change nothing; 2 to 7 add the logs of the Kubernetes libraries")
 	return cmd
 }
 

@@ -467,7 +467,7 @@ func (f fieldExplanation) writeText(b *strings.Builder) {
 		b.WriteString(truncateLine("  desired    "+formatValue(f.Desired)) + "\n")
 	}
 	if f.Live != nil && (f.State != fieldSet || f.Desired == nil) {
-		b.WriteString(truncateLine("  there is   "+formatValue(f.Live)) + "\n")
+		b.WriteString(truncateLine("  live       "+formatValue(f.Live)) + "\n")
 	}
 	if f.Origin != "" {
 		writeWrapped(b, "  set by     ", f.Origin)
@@ -499,7 +499,7 @@ func (f fieldExplanation) writeSummary(b *strings.Builder) {
 		return
 	}
 	if f.Desired != nil && f.Live != nil {
-		b.WriteString(truncateLine("    there is "+formatValue(f.Live)) + "\n")
+		b.WriteString(truncateLine("    live "+formatValue(f.Live)) + "\n")
 	}
 	writeWrapped(b, "    "+f.State+": ", f.Why)
 }

@@ -39,7 +39,7 @@ func TestCommands(t *testing.T) {
 		if script == "" || testedElsewhere[p.path] != "" {
 			continue
 		}
-		name := strings.ToLower(strings.TrimSuffix(path.Base(p.path), ".md"))
+		name := strings.ToLower(path.Base(strings.TrimSuffix(strings.TrimSuffix(p.path, "/README.md"), ".md")))
 		t.Run(name, func(t *testing.T) {
 			if err := runScript(t, append(env, "PAGE="+name), "source \"$TESTDATA/prelude.sh\"\n"+script+"verify", want); err != nil {
 				t.Errorf("%s: %v", p.path, err)

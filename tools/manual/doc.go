@@ -1,4 +1,4 @@
-// Package manual tests the README, CONTRIBUTING.md, CHANGELOG.md and the pages under docs.
+// Package manual tests the README, CONTRIBUTING.md, CHANGELOG.md, the page of plane and those under docs.
 //
 // Links and anchors must resolve, the README must list every page, and every code block must be
 // fenced and name its language.

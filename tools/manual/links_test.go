@@ -47,7 +47,7 @@ func resolves(files fs.FS, target string) bool {
 }
 
 func TestLinksResolve(t *testing.T) {
-	for _, p := range append(readManual(t), readPages(t, "plane/README.md")...) {
+	for _, p := range readManual(t) {
 		for _, target := range p.links() {
 			if !resolves(repository, target) {
 				t.Errorf("%s links to %s, which does not exist", p.path, target)

@@ -62,7 +62,7 @@ func readPages(t *testing.T, patterns ...string) []page {
 
 func readManual(t *testing.T) []page {
 	t.Helper()
-	return readPages(t, "*.md", "docs/*.md", "docs/*/*.md")
+	return readPages(t, "*.md", "docs/*.md", "docs/*/*.md", "plane/README.md")
 }
 
 // A block without a language could hide a command from TestCommands.

@@ -1,0 +1,1 @@
+defer 'plane down'
