@@ -117,3 +117,14 @@ replace github.com/armature-go/armature => ../../
 replace github.com/cloudnative-pg/cloudnative-pg/admission => ./webhook/testdata/admission
 
 tool github.com/cloudnative-pg/cloudnative-pg/admission
+
+// The library's versions. With any other, Go compiles and lints Kubernetes' libraries a second time.
+replace (
+	cel.dev/expr => cel.dev/expr v0.25.1
+	github.com/fxamacker/cbor/v2 => github.com/fxamacker/cbor/v2 v2.9.2
+	github.com/go-logr/logr => github.com/go-logr/logr v1.4.3
+	github.com/google/cel-go => github.com/google/cel-go v0.29.2
+	google.golang.org/genproto/googleapis/rpc => google.golang.org/genproto/googleapis/rpc v0.0.0-20260526163538-3dc84a4a5aaa
+	k8s.io/kube-openapi => k8s.io/kube-openapi v0.0.0-20260721132016-d427ff9ee9ad
+	k8s.io/utils => k8s.io/utils v0.0.0-20260626114624-be93311217bd
+)
