@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,6 +40,8 @@ type builder[T component.Owner, C Config] struct {
 	objectOverrides []*objectOverride
 	declared        map[object.Key]string // names of components, by object
 	built           []*Group[C]           // the role groups that could be built
+
+	affinities map[string]*corev1.Affinity // decoded, by their JSON: the groups of a role share most
 }
 
 // Components returns what should exist for a cluster, in the order of a pass: what the role groups
@@ -46,6 +49,7 @@ type builder[T component.Owner, C Config] struct {
 // fails alone.
 func (o *Operator[T, C]) Components(owner T, facts *resource.Facts) ([]component.Component, error) {
 	b := &builder[T, C]{inventory: o.newInventory(owner, facts.Owned()), facts: facts, security: o.securityFor(owner, facts), declared: map[object.Key]string{}}
+	b.affinities = map[string]*corev1.Affinity{}
 	err := b.declare()
 	if owner.GetDeletionTimestamp() != nil {
 		return b.buildShutdown(err), nil

@@ -63,9 +63,13 @@ func (g *groupBuilder[T, C]) foldAffinity(layers []merge.TypedLayer[C]) error {
 	from, dropped := "", map[string]string{} // messages by member
 	for _, l := range layers {
 		raw := (*l.Value).Common().Affinity
-		affinity, err := decodeAffinity(l.Name, raw)
-		if err != nil {
-			return err
+		affinity, known := g.affinities[string(rawJSON(raw))]
+		if !known {
+			var err error
+			if affinity, err = decodeAffinity(l.Name, raw); err != nil {
+				return err
+			}
+			g.affinities[string(rawJSON(raw))] = affinity
 		}
 		if slices.Contains(l.Reset, "affinity") || rawJSON(raw) != nil && affinity == nil {
 			g.affinity = nil
@@ -80,7 +84,7 @@ func (g *groupBuilder[T, C]) foldAffinity(layers []merge.TypedLayer[C]) error {
 		for _, member := range affinityMembers(affinity) {
 			delete(dropped, member)
 		}
-		g.affinity, from = affinity, l.Name
+		g.affinity, from = affinity.DeepCopy(), l.Name
 	}
 	if len(dropped) > 0 {
 		g.warnings["AffinityOverridden"] = strings.Join(slices.Sorted(maps.Values(dropped)), ", ") + "; repeat what you want to keep, or add affinity to config.reset"

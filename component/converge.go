@@ -92,10 +92,10 @@ func (r *componentRun) prepare(e *entry) (err error) {
 	return p.env.Kinds.CheckExpiry(e.key.GVK, e.tree)
 }
 
-// liveForRules returns the live object of a resource: a copy if a rule gets it, which might change it.
+// liveForRules returns the live object of a resource: a copy if the author's code gets it, which might change it.
 func (p *pass) liveForRules(e *entry) (object.Object, error) {
-	if e.Extract == nil && e.Health == nil && p.env.Kinds.Find(e.key.GVK).Health == nil {
-		return p.owned[e.key], nil
+	if e.Extract == nil && e.Health == nil && e.Grace == nil && p.env.Kinds.IsBuiltin(e.key.GVK) {
+		return p.owned[e.key], apply.CheckDecoded(e.key.Short(), p.owned[e.key])
 	}
 	return p.liveCopy(e.key)
 }

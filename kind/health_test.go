@@ -10,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -78,6 +79,12 @@ func checkHealth(t *testing.T, cases []live) {
 		t.Run(tc.name, func(t *testing.T) {
 			row := ruleTree(t, tc.obj)
 			for _, obj := range []object.Object{tc.obj, untyped(t, tc.obj)} {
+				before := obj.DeepCopyObject()
+				t.Cleanup(func() {
+					if !equality.Semantic.DeepEqual(before, obj) { // passes give the rules the cache's own objects
+						t.Errorf("a rule has changed the %T", obj)
+					}
+				})
 				if got := say(row.Health(obj, tc.op)); got != tc.health {
 					t.Errorf("health of %T: got %s, want %s", obj, got, tc.health)
 				}

@@ -108,10 +108,19 @@ type Kind struct {
 type Table struct {
 	rows  map[schema.GroupVersionKind]Kind
 	fixed map[schema.GroupVersionKind]*ruleTree // of rows with immutable fields of their own
+	added map[schema.GroupVersionKind]bool      // rows that are not those of Builtin
 }
 
 // Builtin returns the table of the kinds that the library knows.
-func Builtin() *Table { return (*Table)(nil).With(builtin()...) }
+func Builtin() *Table {
+	t := (*Table)(nil).With(builtin()...)
+	clear(t.added)
+	return t
+}
+
+// IsBuiltin reports whether [Table.Find] returns a row of the library. Its health and grace rules
+// never change the object that they judge.
+func (t *Table) IsBuiltin(gvk schema.GroupVersionKind) bool { return t == nil || !t.added[gvk] }
 
 // Lookup returns the row of exactly this group, version and kind, and whether there
 // is one. What a missing row means is the caller's decision; see [Table.Find].
@@ -154,13 +163,14 @@ func (t *Table) CheckExpiry(gvk schema.GroupVersionKind, tree map[string]any) er
 // two for one kind the last one counts. It panics if a row names an immutable field that cannot be
 // read.
 func (t *Table) With(rows ...Kind) *Table {
-	out := &Table{rows: map[schema.GroupVersionKind]Kind{}, fixed: map[schema.GroupVersionKind]*ruleTree{}}
+	out := &Table{rows: map[schema.GroupVersionKind]Kind{}, fixed: map[schema.GroupVersionKind]*ruleTree{}, added: map[schema.GroupVersionKind]bool{}}
 	if t != nil {
 		maps.Copy(out.rows, t.rows)
+		maps.Copy(out.added, t.added)
 		maps.Copy(out.fixed, t.fixed)
 	}
 	for _, k := range rows {
-		out.rows[k.GVK] = k
+		out.rows[k.GVK], out.added[k.GVK] = k, true
 		delete(out.fixed, k.GVK)
 		if len(k.Immutable) > 0 {
 			out.fixed[k.GVK] = rulesOf(k)

@@ -138,6 +138,9 @@ func TestTable(t *testing.T) {
 	if k, _ := first.Lookup(secret); k.Category != kind.Static {
 		t.Error("a table was changed by making another one")
 	}
+	if !first.IsBuiltin(secret) || second.With().IsBuiltin(secret) || !second.IsBuiltin(corev1.SchemeGroupVersion.WithKind("Service")) {
+		t.Error("only the rows that were added are not built in")
+	}
 	if len(first.Kinds()) != len(second.Kinds()) {
 		t.Errorf("got %d and %d rows", len(first.Kinds()), len(second.Kinds()))
 	}

@@ -237,7 +237,6 @@ func (f *fixture) run(opts operator.Options, cfg *rest.Config) {
 		f.stop()
 	}
 	opts.Name, opts.FormerManagers, cfg.Impersonate.UserName = f.ns, []string{"operator-go"}, f.user
-	cfg.DisableCompression = true // a compressor for each watch is expensive
 	f.network.Wrap(cfg)
 	ctx, cancel := context.WithCancel(f.Context())
 	var running sync.WaitGroup

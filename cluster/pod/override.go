@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -117,7 +118,7 @@ func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if slices.Contains(b.Claims, name) || IsReservedVolume(name) && !equality.Semantic.DeepEqual(before[name], after[name]) {
+		if slices.Contains(b.Claims, name) || IsReservedVolume(name) && !isSameVolume(before[name], after[name]) {
 			return &merge.Error{Path: []string{"spec", "volumes", "[name=" + name + "]"}, Problem: "the operator manages the volume of that name; give yours another one"}
 		}
 	}
@@ -143,6 +144,11 @@ func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 		}
 	}
 	return cmp.Or(Validate(result), findPortCollision(result))
+}
+
+// isSameVolume tries the plain comparison first, which is much faster.
+func isSameVolume(a, b *corev1.Volume) bool {
+	return reflect.DeepEqual(a, b) || equality.Semantic.DeepEqual(a, b)
 }
 
 // checkMounts returns a mount that has no volume, hides a required one, or is required and missing.
