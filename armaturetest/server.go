@@ -84,6 +84,7 @@ func start() (*Cluster, error) {
 		return nil, err
 	}
 	c.config.QPS = -1
+	c.config.DisableCompression = true // the server would keep a compressor for each watch
 	c.config.UserAgent = "armaturetest"
 	client, err := discovery.NewDiscoveryClientForConfig(c.config)
 	if err != nil {
