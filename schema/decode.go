@@ -220,7 +220,9 @@ func (c *checker) checkObject(p *Property, m map[string]any) {
 		}
 		c.withStep(Step{Key: name}, func() { c.report(FieldRequired, message, "") })
 	}
-	for _, name := range slices.Sorted(maps.Keys(m)) {
+	names := slices.AppendSeq(make([]string, 0, 16), maps.Keys(m)) // on the stack
+	slices.Sort(names)
+	for _, name := range names {
 		c.withStep(Step{Key: name}, func() { c.checkField(p, name, m[name]) })
 	}
 }

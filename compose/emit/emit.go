@@ -36,15 +36,19 @@ func Document(w io.Writer, tree map[string]any) error {
 
 // Objects writes objects as they come, with a line --- between them.
 func Objects(w io.Writer, objects []*compose.Object) error {
+	const writeSize = 64 << 10
+	var b bytes.Buffer
 	for i, o := range objects {
-		var b bytes.Buffer
 		if i > 0 {
 			b.WriteString("---\n")
 		}
 		if err := encode(&b, o.Tree); err != nil {
 			return fmt.Errorf("writing %s %s: %w", o.GVK().Kind, o.Name(), err)
 		}
-		if _, err := w.Write(b.Bytes()); err != nil {
+		if b.Len() < writeSize && i < len(objects)-1 {
+			continue
+		}
+		if _, err := b.WriteTo(w); err != nil {
 			return err
 		}
 	}

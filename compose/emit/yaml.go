@@ -36,11 +36,14 @@ func (e *encoder) indent(depth int) {
 
 // object writes the fields of an object; the first one continues the current line.
 func (e *encoder) object(m map[string]any, depth int) {
-	for i, key := range slices.Sorted(maps.Keys(m)) {
+	keys := slices.AppendSeq(make([]string, 0, 16), maps.Keys(m)) // on the stack
+	slices.Sort(keys)
+	for i, key := range keys {
 		if i > 0 {
 			e.indent(depth)
 		}
-		e.out.WriteString(scalar(key) + ":")
+		e.out.WriteString(scalar(key))
+		e.out.WriteByte(':')
 		e.value(m[key], depth)
 	}
 }

@@ -79,6 +79,7 @@ func (v *version) build(ctx context.Context) field.ErrorList {
 	}
 	v.shape = newValidationNode(openapi)
 	v.rules = cel.NewValidator(structural, true, celconfig.PerCallLimit)
+	narrowSchemas(v.rules)
 	v.schema = structural
 	return nil
 }

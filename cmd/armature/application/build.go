@@ -97,11 +97,11 @@ func Run(ctx context.Context, o Options) Result {
 	r.Build.Profile, r.Build.Policy = platform.Profile, platform.Policy
 	r.Build.Load = o.Digests.wrapLoader(source.NewLoader().Load)
 	r.packages = NewPackages(o.Parameters, o.Digests)
-	r.readAll()
-	r.report(r.packages.Problems(r.problems)...)
 	definitions, problems := crd.Load(o.Definitions...)
-	r.report(problems...)
 	r.Build.Definitions = definitions
+	r.readAll(ctx)
+	r.report(r.packages.Problems(r.problems)...)
+	r.report(problems...)
 	results, problems := r.registry.Build(ctx, r.documents.Applications, r.Build)
 	r.report(problems...)
 	r.warnIfEmpty(results)
@@ -122,7 +122,7 @@ type run struct {
 func (r *run) report(problems ...schema.Problem) { r.problems = append(r.problems, problems...) }
 
 // readAll reads all files, several at once, and keeps their documents in order.
-func (r *run) readAll() {
+func (r *run) readAll(ctx context.Context) {
 	parts := make([]run, len(r.Files))
 	next := make(chan int)
 	var wait sync.WaitGroup
@@ -131,6 +131,9 @@ func (r *run) readAll() {
 			for i := range next {
 				parts[i] = run{Options: r.Options, registry: r.registry, packages: r.packages}
 				parts[i].read(&parts[i].documents, r.Files[i])
+				if i == 0 && len(r.Files) >= manyFiles {
+					parts[i].warmUp(ctx)
+				}
 			}
 		})
 	}
@@ -147,6 +150,18 @@ func (r *run) readAll() {
 		r.report(part.problems...)
 		r.documents.Applications = append(r.documents.Applications, part.documents.Applications...)
 	}
+}
+
+// manyFiles take about as long to read as a definition takes to compile.
+const manyFiles = 100
+
+// warmUp builds one application for nothing but to compile the definitions of its kinds, while the other
+// processors read files. Otherwise all of them would wait for that later.
+func (r *run) warmUp(ctx context.Context) {
+	options := r.Build
+	options.Load = nil
+	apps := r.documents.Applications
+	_, _ = r.registry.Build(ctx, apps[:min(len(apps), 1)], options) // the real build reports the same problems
 }
 
 // read adds the documents of a file.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"runtime/debug"
+	"runtime"
 	"strings"
 
 	"github.com/go-logr/logr"
@@ -18,9 +18,9 @@ import (
 // the linker was not told one.
 func Main(ctx context.Context, stamped string) int {
 	version = stamped
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(200) // it ends soon, and memory is there to be used until then
-	}
+	// Go has no minimum heap size, and would collect a small heap dozens of times. Untouched pages cost no memory.
+	ballast := make([]byte, 16<<20)
+	defer runtime.KeepAlive(ballast)
 	utilruntime.ErrorHandlers = nil //nolint:reassign // client-go logs what it also returns
 	log.SetLogger(logr.Discard())   // or a client that starts late prints a stack trace
 	name, args := programName(os.Args)
