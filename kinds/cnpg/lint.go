@@ -32,10 +32,11 @@ func bypassable(tables ...[]compose.Lint) []compose.Lint {
 	all := slices.Concat(tables...)
 	for i, l := range all {
 		all[i].Find = func(object map[string]any) []schema.Path {
-			if annotation(lint.Of(object), "cnpg.io/validation").Is("disabled") {
+			found := l.Find(object)
+			if len(found) > 0 && annotation(lint.Of(object), "cnpg.io/validation").Is("disabled") {
 				return nil
 			}
-			return l.Find(object)
+			return found
 		}
 	}
 	return all

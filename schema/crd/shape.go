@@ -2,13 +2,16 @@ package crd
 
 import (
 	"math"
+	"regexp"
+	"sync"
+	"unicode/utf8"
 
 	"k8s.io/kube-openapi/pkg/validation/spec"
 )
 
 // validationNode is a schema prepared for a walk. It never changes. The server's validator goes
 // through all fields of a schema, and copies each; a walk goes through the fields of the value.
-// For the many values whose schema only demands a type, it needs no validator at all.
+// For the many values whose schema only demands a type and bounds, it needs no validator at all.
 type validationNode struct {
 	schema *spec.Schema // demands on the value itself
 	lazy   bool         // prepare the fields of schema when a walk meets them, for schemas that no kind has
@@ -25,6 +28,8 @@ type validationNode struct {
 	format   string // int32, of an integer
 	required []string
 	enum     map[string]bool // of text; nil allows any
+
+	pattern func() (*regexp.Regexp, error) // of text; nil allows any
 }
 
 func newValidationNode(s *spec.Schema) *validationNode {
@@ -84,6 +89,26 @@ func (s *validationNode) findFastPath() {
 		return
 	}
 	s.kind, s.format, s.required, s.enum = kind, s.schema.Format, s.schema.Required, enum
+	if s.schema.Pattern != "" {
+		s.pattern = sync.OnceValues(func() (*regexp.Regexp, error) { return regexp.Compile(s.schema.Pattern) })
+	}
+}
+
+// isSmallInteger reports whether a bound is absent or an int32.
+func isSmallInteger(bound *float64) bool {
+	return bound == nil || *bound == math.Trunc(*bound) && math.Abs(*bound) <= math.MaxInt32
+}
+
+func isWithin[T int64 | float64](value T, least, most *T) bool {
+	return (least == nil || *least <= value) && (most == nil || value <= *most)
+}
+
+func (s *validationNode) matchesPattern(text string) bool {
+	if s.pattern == nil {
+		return true
+	}
+	pattern, err := s.pattern()
+	return err == nil && pattern.MatchString(text)
 }
 
 // acceptsQuickly reports whether a value is valid, apart from what is below it. It may return
@@ -91,13 +116,15 @@ func (s *validationNode) findFastPath() {
 func (s *validationNode) acceptsQuickly(value any) bool {
 	switch value := value.(type) {
 	case string:
-		return s.kind == "string" && (s.enum == nil || s.enum[value])
+		return s.kind == "string" && (s.enum == nil || s.enum[value]) &&
+			isWithin(int64(utf8.RuneCountInString(value)), s.schema.MinLength, s.schema.MaxLength) && s.matchesPattern(value)
 	case bool:
 		return s.kind == "boolean"
 	case int64:
-		return s.kind == "number" || s.kind == "integer" && (s.format != "int32" || math.MinInt32 <= value && value <= math.MaxInt32)
+		fits := s.kind == "number" || s.kind == "integer" && (s.format != "int32" || math.MinInt32 <= value && value <= math.MaxInt32)
+		return fits && isWithin(float64(value), s.schema.Minimum, s.schema.Maximum)
 	case []any:
-		return s.kind == "array"
+		return s.kind == "array" && isWithin(int64(len(value)), s.schema.MinItems, s.schema.MaxItems)
 	case map[string]any:
 		for _, name := range s.required {
 			if _, there := value[name]; !there {

@@ -39,7 +39,7 @@ func (g gen) schema(depth int) *spec.Schema {
 	case depth > 0 && kind == 3:
 		s.Type, s.Items = spec.StringOrArray{"array"}, &spec.SchemaOrArray{Schema: g.schema(depth - 1)}
 		if g.IntN(2) == 0 {
-			s.MaxItems = new(int64(1 + g.IntN(4)))
+			s.MinItems, s.MaxItems = new(int64(g.IntN(2))), new(int64(1+g.IntN(4)))
 		}
 		if g.IntN(2) == 0 {
 			s.AddExtension("x-kubernetes-list-type", "map")
@@ -49,7 +49,8 @@ func (g gen) schema(depth int) *spec.Schema {
 		s.Type = spec.StringOrArray{[]string{"integer", "number"}[g.IntN(2)]}
 		s.Format = []string{"", "", "int32", "int64", "float"}[g.IntN(5)]
 		if g.IntN(3) > 0 {
-			s.Maximum = new(float64(g.IntN(4)))
+			s.Maximum, s.ExclusiveMaximum = new(float64(g.IntN(4))), g.IntN(6) == 0
+			s.Minimum = []*float64{nil, nil, new(1.0), new(0.5), new(-1e10)}[g.IntN(5)]
 		}
 	case kind == 5 && g.IntN(3) == 0:
 		s.Type = spec.StringOrArray{"boolean"}
@@ -59,7 +60,8 @@ func (g gen) schema(depth int) *spec.Schema {
 			s.Enum = []any{"x", "yy", "zzz"}
 		}
 		if g.IntN(3) > 0 {
-			s.MaxLength = new(int64(g.IntN(4)))
+			s.MinLength, s.MaxLength = new(int64(g.IntN(3))), new(int64(g.IntN(4)))
+			s.Pattern = []string{"", "", "^[xyé]", "("}[g.IntN(4)]
 		}
 		if g.IntN(8) == 0 {
 			s.Format = "date"
@@ -106,7 +108,7 @@ func (g gen) value(s *spec.Schema) any {
 	case "boolean":
 		return g.IntN(2) == 0
 	default:
-		return []any{"x", "yy", "zzz", "zzzz"}[g.IntN(4)]
+		return []any{"x", "yy", "zzz", "zzzz", "é"}[g.IntN(5)]
 	}
 }
 
