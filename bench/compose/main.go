@@ -73,6 +73,9 @@ func run(ctx context.Context, o options, stdout io.Writer) error {
 		Date: time.Now(), Machine: measure.ThisMachine(""), Documents: o.applications,
 		Command: fmt.Sprintf("bin/bench-compose -applications %d -rounds %d", o.applications, o.rounds),
 	}
+	if o.kustomize == "" {
+		r.Command += " -kustomize="
+	}
 	if r.Contenders, err = contend(ctx, o, dir); err != nil {
 		return err
 	}
@@ -227,14 +230,11 @@ func (r report) text() measure.Text {
 			fmt.Sprint(f.CPU.Milliseconds()), fmt.Sprint(f.Memory / megabyte),
 		})
 	}
-	return measure.Text{
-		Facts:  []string{r.Machine.Line(r.Date), r.Command},
-		Tables: []measure.Table{table},
-		Notes: []string{
-			fmt.Sprintf("%d Applications, no two alike, in a file each, of a Cluster, a Pooler, a Database and an ObjectStore each; every run is a process of its own that begins with nothing", r.Documents),
-			"a stack is a webservice, an HTTPRoute, a PostgreSQL Cluster and four derived NetworkPolicies; two of its nine objects have a CRD to check. kustomize runs once on these, and Helm gets templates without any expression",
-			"checked: as many problems are reported when each object has a mistake that only the definition of its kind can tell",
-			"kustomize build 5.8.2 reads the objects and writes them again: it is no check and no compiler, but what people wait for today",
-		},
+	notes := []string{
+		fmt.Sprintf("the first row has %d different Applications, one per file, each with a Cluster, a Pooler, a Database and an ObjectStore; every run is a new process", r.Documents),
+		"a stack is a webservice, an HTTPRoute, a PostgreSQL Cluster and four derived NetworkPolicies; two of its nine objects have a CRD to check",
+		"checked: the problems that a build reports when each such object has a mistake that only its CRD reveals",
+		"the other programs only read the finished objects and write them again; Helm gets templates without any expression",
 	}
+	return measure.Text{Facts: []string{r.Machine.Line(r.Date), r.Command}, Tables: []measure.Table{table}, Notes: notes}
 }
