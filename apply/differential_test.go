@@ -32,7 +32,7 @@ var (
 )
 
 const (
-	episodes = 4 // of each kind, at least; with -short, only as many as its floor takes
+	episodes = 4 // of each kind, at least
 	steps    = 6 // foreign writes in an episode
 )
 
@@ -123,10 +123,10 @@ func TestNoForeignWriteIsMissed(t *testing.T) {
 	}
 	end := time.Now().Add(*budget)
 	n := uint64(0)
-	for ; n < episodes && !testing.Short() || time.Now().Before(end); n++ {
+	for ; n < episodes || time.Now().Before(end); n++ {
 		round(n, func(string) bool { return true })
 	}
-	for last := max(n, episodes) + 2*episodes; n < last; n++ { // until each kind has reached its floor
+	for last := n + 2*episodes; n < last; n++ { // controllers may have taken part of what a kind needs
 		round(n, func(kind string) bool { return counts[kind].below(kind) })
 	}
 	report(t, counts)
