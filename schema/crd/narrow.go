@@ -9,7 +9,7 @@ import (
 )
 
 // narrowSchemas leaves each validator only the properties that its rules name. The server's code copies all
-// properties of an object for each field that a rule reads, which for a large spec is half the cost of its rules.
+// properties of an object for each field that a rule reads, which is slow for a large spec.
 func narrowSchemas(v *cel.Validator) {
 	if v == nil {
 		return
