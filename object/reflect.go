@@ -17,6 +17,7 @@ import (
 	"reflect"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/util/intstr"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -66,24 +67,35 @@ func encodeTyped(obj Object) (map[string]any, error) {
 }
 
 // goType is what the encoder has to know about a Go type. It is computed once, because reading
-// tags takes longer than everything else.
+// tags takes longer than everything else, and only for the structs that objects have: most have few.
 type goType struct {
 	kind   reflect.Kind
-	custom bool         // it brings its own encoding, so that its Go fields say nothing about it
-	key    reflect.Type // of a map
-	item   reflect.Type // of a map
-	elem   *goType      // of a pointer, a map or a slice
-	fields []goField    // of a struct
+	custom bool             // it brings its own encoding, so that its Go fields say nothing about it
+	key    reflect.Type     // of a map
+	item   reflect.Type     // of a map
+	elem   func() *goType   // of a pointer, a map or a slice
+	fields func() []goField // of a struct
 }
 
 // goField is a field of a struct.
 type goField struct {
 	index     int
 	name      string
-	of        *goType
+	typ       reflect.Type
+	known     atomic.Pointer[goType]
 	omitEmpty bool
 	omitZero  bool
 	inline    bool // its own fields are part of the parent's
+}
+
+// of returns the type of the field.
+func (f *goField) of() *goType {
+	t := f.known.Load()
+	if t == nil {
+		t = typeOf(f.typ)
+		f.known.Store(t)
+	}
+	return t
 }
 
 // mayOmit reports whether the field may be left out when it has nothing to say.
@@ -112,7 +124,7 @@ func (t *goType) encode(v reflect.Value) (any, error) {
 		if v.IsNil() {
 			return nil, nil //nolint:nilnil // a null
 		}
-		return t.elem.encode(v.Elem())
+		return t.elem().encode(v.Elem())
 	case reflect.Interface:
 		if v.IsNil() {
 			return nil, nil //nolint:nilnil // a null
@@ -133,17 +145,18 @@ func (t *goType) encode(v reflect.Value) (any, error) {
 // encodeInto encodes the fields of a struct.
 func (t *goType) encodeInto(out map[string]any, v reflect.Value) error {
 	var failed failure
-	for i := range t.fields {
-		f := &t.fields[i]
+	fields := t.fields()
+	for i := range fields {
+		f := &fields[i]
 		value := v.Field(f.index)
-		if f.omitEmpty && isOmitEmpty(value) || f.omitZero && isZero(value) || f.mayOmit() && f.of.isBlank(value) {
+		if f.omitEmpty && isOmitEmpty(value) || f.omitZero && isZero(value) || f.mayOmit() && f.of().isBlank(value) {
 			continue
 		}
-		if f.inline && f.of.kind == reflect.Struct && !f.of.custom {
-			failed.keepFirst("", f.of.encodeInto(out, value))
+		if f.inline && f.of().kind == reflect.Struct && !f.of().custom {
+			failed.keepFirst("", f.of().encodeInto(out, value))
 			continue
 		}
-		node, err := f.of.encode(value)
+		node, err := f.of().encode(value)
 		if err != nil {
 			failed.keepFirst(f.name, err)
 			continue
@@ -152,7 +165,7 @@ func (t *goType) encodeInto(out map[string]any, v reflect.Value) error {
 		case node == nil:
 		case f.inline && isMap:
 			maps.Copy(out, m)
-		case f.mayOmit() && f.of.containsOptional() && isEmpty(node):
+		case f.mayOmit() && f.of().containsOptional() && isEmpty(node):
 		default:
 			out[f.name] = node
 		}
@@ -181,7 +194,7 @@ func (t *goType) encodeMap(v reflect.Value) (any, error) {
 	for it := v.MapRange(); it.Next(); {
 		key.SetIterKey(it)
 		value.SetIterValue(it)
-		node, err := t.elem.encode(value)
+		node, err := t.elem().encode(value)
 		switch {
 		case err != nil:
 			failed.keepFirst(key.String(), err)
@@ -198,12 +211,12 @@ func (t *goType) encodeSlice(v reflect.Value) (any, error) {
 	if v.IsNil() {
 		return nil, nil //nolint:nilnil // a null
 	}
-	if t.elem.kind == reflect.Uint8 {
+	if t.elem().kind == reflect.Uint8 {
 		return base64.StdEncoding.EncodeToString(v.Bytes()), nil
 	}
 	out := make([]any, v.Len())
 	for i := range out {
-		node, err := t.elem.encode(v.Index(i))
+		node, err := t.elem().encode(v.Index(i))
 		if err == nil && node == nil {
 			_, err = copyNode(nil)
 		}
@@ -280,11 +293,12 @@ func (t *goType) isBlank(v reflect.Value) bool {
 	if t.kind != reflect.Struct || t.custom || v.IsZero() {
 		return t.kind == reflect.Struct && v.IsZero()
 	}
-	for i := range t.fields {
-		f := &t.fields[i]
+	fields := t.fields()
+	for i := range fields {
+		f := &fields[i]
 		value := v.Field(f.index)
-		unsaid := (f.of.kind == reflect.Map || f.of.kind == reflect.Slice) && f.mayOmit() && value.Len() == 0
-		if !unsaid && !value.IsZero() && !f.of.isBlank(value) {
+		unsaid := (value.Kind() == reflect.Map || value.Kind() == reflect.Slice) && f.mayOmit() && value.Len() == 0
+		if !unsaid && !value.IsZero() && !f.of().isBlank(value) {
 			return false
 		}
 	}
@@ -339,72 +353,50 @@ func isZero(v reflect.Value) bool {
 	return v.IsZero()
 }
 
-// goTypes holds a *goType for every [reflect.Type] that was encoded, and compiling is
-// held while there are more of them, so that nobody sees one that is half made: types
-// refer to each other.
-var (
-	goTypes   sync.Map
-	compiling sync.Mutex
-)
+// goTypes holds a *goType for every [reflect.Type] that was encoded.
+var goTypes sync.Map
 
 func typeOf(t reflect.Type) *goType {
-	if known := cachedType(t); known != nil {
-		return known
+	known, ok := goTypes.Load(t)
+	if !ok {
+		known, _ = goTypes.LoadOrStore(t, describeType(t))
 	}
-	compiling.Lock()
-	defer compiling.Unlock()
-	made := map[reflect.Type]*goType{}
-	out := compileType(t, made)
-	for t, g := range made {
-		goTypes.Store(t, g)
-	}
-	return out
-}
-
-func cachedType(t reflect.Type) *goType {
-	known, _ := goTypes.Load(t)
 	g, _ := known.(*goType) // nothing else is stored
 	return g
 }
 
-// compileType collects what the encoder has to know about a type and everything in it.
-func compileType(t reflect.Type, made map[reflect.Type]*goType) *goType {
-	if known := cachedType(t); known != nil {
-		return known
-	}
-	if g := made[t]; g != nil {
-		return g
-	}
-	// A pointer has its value's methods, too.
-	g := &goType{kind: t.Kind(), custom: t.Kind() != reflect.Interface && reflect.PointerTo(t).Implements(reflect.TypeFor[json.Marshaler]())}
-	made[t] = g
-	if g.custom {
-		return g
+func describeType(t reflect.Type) *goType {
+	g := &goType{kind: t.Kind()}
+	if t.Kind() == reflect.Struct || t.PkgPath() != "" && t.Kind() != reflect.Interface { // others have no methods
+		g.custom = reflect.PointerTo(t).Implements(reflect.TypeFor[json.Marshaler]()) // a pointer has its value's methods, too
 	}
 	switch t.Kind() {
 	case reflect.Map:
-		g.key, g.item, g.elem = t.Key(), t.Elem(), compileType(t.Elem(), made)
+		g.key, g.item = t.Key(), t.Elem()
+		fallthrough
 	case reflect.Pointer, reflect.Slice:
-		g.elem = compileType(t.Elem(), made)
+		g.elem = sync.OnceValue(func() *goType { return typeOf(t.Elem()) })
 	case reflect.Struct:
-		for f := range t.Fields() {
-			if field, ok := jsonField(f); ok {
-				field.of = compileType(f.Type, made)
-				g.fields = append(g.fields, field)
-			}
-		}
+		g.fields = sync.OnceValue(func() []goField { return jsonFields(t) })
 	default: // it is made of nothing else
 	}
 	return g
 }
 
-// jsonField reads the tag of a field, and reports whether it is encoded at all.
-func jsonField(f reflect.StructField) (field goField, encoded bool) {
-	name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-	field = goField{index: f.Index[0], name: cmp.Or(name, f.Name), inline: name == "" && f.Anonymous}
-	for o := range strings.SplitSeq(options, ",") {
-		field.omitEmpty = field.omitEmpty || o == "omitempty"
-		field.omitZero = field.omitZero || o == "omitzero"
+// jsonFields returns the fields of a struct that are encoded.
+func jsonFields(t reflect.Type) []goField {
+	fields := make([]goField, 0, t.NumField())
+	for f := range t.Fields() {
+		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
+		inline := name == "" && f.Anonymous
+		if name == "-" || !f.IsExported() && !inline {
+			continue
+		}
+		var omitEmpty, omitZero bool
+		for o := range strings.SplitSeq(options, ",") {
+			omitEmpty, omitZero = omitEmpty || o == "omitempty", omitZero || o == "omitzero"
+		}
+		fields = append(fields, goField{index: f.Index[0], name: cmp.Or(name, f.Name), typ: f.Type, omitEmpty: omitEmpty, omitZero: omitZero, inline: inline})
 	}
-	return field, name != "-" && (f.IsExported() || field.inline)
+	return fields
 }

@@ -39,9 +39,12 @@ func (c *Cache) Get(entry *metav1.ManagedFieldsEntry, owner types.UID) (Fields, 
 	if known := c.sets[raw].Value(); known != nil {
 		return Fields{known, string(owner)}, nil
 	}
-	parsed, err := parse([]byte(raw))
+	parsed, err := parse(raw)
 	if err != nil {
 		return Fields{}, err
+	}
+	if parsed == leaf { // as above, in another spelling
+		return Fields{}, nil
 	}
 	if c.sets == nil {
 		c.sets = map[string]weak.Pointer[set]{}

@@ -1,6 +1,7 @@
 package fieldset
 
 import (
+	"encoding/binary"
 	"maps"
 	"reflect"
 	"slices"
@@ -16,54 +17,76 @@ func Digest(values ...any) Hash {
 	e := newEncoder()
 	defer e.free()
 	e.withTypes = true
-	e.digest(reflect.ValueOf(values))
+	e.digest(reflect.ValueOf(values), nil)
 	return e.sum()
 }
 
-func (e *encoder) digest(v reflect.Value) {
-	if !v.IsValid() || v.IsZero() {
+// digest writes a value. The info is that of its place in the enclosing type; nil for none.
+func (e *encoder) digest(v reflect.Value, info *lazyInfo) {
+	if !v.IsValid() || isUnset(v) {
 		e.addByte(0)
 		return
 	}
 	switch v.Kind() {
 	case reflect.String:
 		e.addString('s', v.String())
-	case reflect.Pointer:
-		e.addByte('*')
-		e.digest(v.Elem())
 	case reflect.Interface:
 		e.addString('t', v.Elem().Type().String())
-		e.digest(v.Elem())
-	case reflect.Struct, reflect.Map, reflect.Slice, reflect.Array:
-		e.digestParts(v, typeInfoOf(v.Type()))
+		e.digest(v.Elem(), nil)
+	case reflect.Pointer, reflect.Struct, reflect.Map, reflect.Slice, reflect.Array:
+		e.addByte('{')
+		e.digestParts(v, info.of(v))
+		e.addByte('}')
 	default:
 		e.encode(readScalar(v))
 	}
 }
 
+// isUnset is [reflect.Value.IsZero], but false for structs, whose fields the caller visits anyway.
+func isUnset(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Map, reflect.Slice, reflect.Interface:
+		return v.IsNil()
+	case reflect.String:
+		return v.Len() == 0
+	case reflect.Struct:
+		return false
+	default:
+		return v.IsZero()
+	}
+}
+
 func (e *encoder) digestParts(v reflect.Value, info *typeInfo) {
-	e.addByte('{')
 	switch {
+	case v.Kind() == reflect.Pointer:
+		e.digest(v.Elem(), &info.elem)
 	case v.Type() == reflect.TypeFor[unstructured.Unstructured](): // its own encoding is slow
-		e.digest(v.FieldByName("Object"))
+		e.digest(v.FieldByName("Object"), nil)
 	case info.read != nil:
 		e.encode(info.read(v))
 	case v.Kind() == reflect.Struct:
-		for i := range info.fields {
-			field, _ := v.FieldByIndexErr(info.fields[i].index) // invalid behind an embedded pointer that is nil
-			e.digest(field)
-		}
+		e.digestFields(v, info)
 	case v.Kind() == reflect.Map:
-		e.digestMap(v)
+		e.digestMap(v, &info.elem)
 	default:
 		for i := range v.Len() {
-			e.digest(v.Index(i))
+			e.digest(v.Index(i), &info.elem)
 		}
 	}
-	e.addByte('}')
 }
 
-func (e *encoder) digestMap(v reflect.Value) {
+// digestFields writes the fields that are set, which are few in API types, each after its number.
+func (e *encoder) digestFields(v reflect.Value, info *typeInfo) {
+	for i := range info.fields {
+		f := &info.fields[i]
+		if field := f.in(v); field.IsValid() && !isUnset(field) {
+			e.buf = binary.AppendUvarint(append(e.buf, 'f'), uint64(i))
+			e.digest(field, f.info)
+		}
+	}
+}
+
+func (e *encoder) digestMap(v reflect.Value, elem *lazyInfo) {
 	if m, ok := reflect.TypeAssert[map[string]string](v); ok { // as most are; this allocates nothing
 		names := slices.AppendSeq(make([]string, 0, 16), maps.Keys(m))
 		slices.Sort(names)
@@ -77,6 +100,6 @@ func (e *encoder) digestMap(v reflect.Value) {
 	slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
 	for _, key := range keys {
 		e.addString('f', key.String())
-		e.digest(v.MapIndex(key))
+		e.digest(v.MapIndex(key), elem)
 	}
 }

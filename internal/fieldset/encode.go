@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// Hash is a hash of an object or a part of it.
-type Hash [sha256.Size]byte
+// Hash is a hash of an object or a part of it. Half of a SHA-256 is enough, and an operator keeps four for each object.
+type Hash [sha256.Size / 2]byte
 
 // Project hashes the values of the fields, with their absence and with the order of items. Other fields
 // of the object do not count.
@@ -89,7 +89,10 @@ func (e *encoder) free() {
 	}
 }
 
-func (e *encoder) sum() Hash { return sha256.Sum256(e.buf) }
+func (e *encoder) sum() Hash {
+	sum := sha256.Sum256(e.buf)
+	return Hash(sum[:])
+}
 
 func (e *encoder) addByte(t byte) { e.buf = append(e.buf, t) }
 

@@ -138,3 +138,33 @@ func (n node) item(i int) node {
 	}
 	return n.value.item(i)
 }
+
+// Extract returns one field of an object as a tree without nulls. Unlike a conversion, it visits no other.
+func Extract(obj any, name string) any { return nodeOf(obj).field(name).toTree() }
+
+func (n node) toTree() any {
+	switch n.kind {
+	case mapping:
+		fields := map[string]any{}
+		for name, sub := range n.fields() {
+			fields[name] = sub.toTree()
+		}
+		return fields
+	case sequence:
+		items := make([]any, n.len())
+		for i := range items {
+			items[i] = n.item(i).toTree()
+		}
+		return items
+	case text:
+		return n.text
+	case boolean:
+		return n.number == 1
+	case integer:
+		return int64(n.number)
+	case float:
+		return math.Float64frombits(n.number)
+	default:
+		return nil
+	}
+}

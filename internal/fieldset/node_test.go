@@ -99,6 +99,9 @@ func TestBothFormsOfAnObjectReadTheSame(t *testing.T) {
 			if HashContent(obj) != HashContent(tree) {
 				t.Errorf("%s: another digest of the content", name)
 			}
+			if HashTree(Extract(obj, "status")) != HashTree(tree["status"]) {
+				t.Errorf("%s: another status is extracted", name)
+			}
 			owned := someOf(rng, tree)
 			set := compiled(t, owned)
 			if set.Project(obj) != set.Project(tree) {

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/util/intstr"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -115,7 +116,7 @@ func (g goValue) item(i int) node { return readValue(g.v.Index(i)) }
 
 func (g goValue) field(name string) node {
 	if g.v.Kind() == reflect.Struct {
-		if i, found := slices.BinarySearchFunc(g.info.fields, name, fieldInfo.compare); found {
+		if i, found := slices.BinarySearchFunc(g.info.fields, name, compareName); found {
 			return g.info.fields[i].valueIn(g.v)
 		}
 		return node{}
@@ -160,6 +161,22 @@ func textNode(s string) node { return node{kind: text, text: s} }
 type typeInfo struct {
 	read   func(reflect.Value) node // nil if the reflect.Kind is enough
 	fields []fieldInfo              // of a struct, sorted by name
+	elem   lazyInfo                 // of a pointer, map, slice or array
+}
+
+// lazyInfo is the typeInfo of a part, from when a value first has that part. Most parts of API types never do.
+type lazyInfo struct{ info atomic.Pointer[typeInfo] }
+
+func (l *lazyInfo) of(v reflect.Value) *typeInfo {
+	if l == nil {
+		return typeInfoOf(v.Type())
+	}
+	info := l.info.Load()
+	if info == nil {
+		info = typeInfoOf(v.Type())
+		l.info.Store(info)
+	}
+	return info
 }
 
 // fieldInfo is a field that a struct has in JSON.
@@ -168,22 +185,24 @@ type fieldInfo struct {
 	index     []int // through embedded structs
 	omitEmpty bool
 	omitZero  bool
+	info      *lazyInfo
 }
 
-func (f fieldInfo) compare(name string) int { return strings.Compare(f.name, name) }
+func compareName(f fieldInfo, name string) int { return strings.Compare(f.name, name) }
+
+// in returns the field of a struct; it is invalid behind an embedded pointer that is nil.
+func (f *fieldInfo) in(v reflect.Value) reflect.Value {
+	if len(f.index) == 1 {
+		return v.Field(f.index[0])
+	}
+	field, _ := v.FieldByIndexErr(f.index)
+	return field
+}
 
 // valueIn returns the field of a struct; null if JSON omits it.
-func (f fieldInfo) valueIn(v reflect.Value) node {
-	for _, i := range f.index {
-		if v.Kind() == reflect.Pointer { // to an embedded struct
-			if v.IsNil() {
-				return node{}
-			}
-			v = v.Elem()
-		}
-		v = v.Field(i)
-	}
-	if f.omitEmpty && isEmpty(v) || f.omitZero && isZero(v) {
+func (f *fieldInfo) valueIn(parent reflect.Value) node {
+	v := f.in(parent)
+	if !v.IsValid() || f.omitEmpty && isEmpty(v) || f.omitZero && isZero(v) {
 		return node{}
 	}
 	return readValue(v)
@@ -223,39 +242,40 @@ func typeInfoOf(t reflect.Type) *typeInfo {
 	}
 	made := &typeInfo{read: readerFor(t)}
 	if made.read == nil && t.Kind() == reflect.Struct {
-		byName := map[string]fieldInfo{}
-		addFields(byName, t, nil)
-		for _, f := range byName {
-			made.fields = append(made.fields, f)
-		}
-		slices.SortFunc(made.fields, func(a, b fieldInfo) int { return cmp.Compare(a.name, b.name) })
+		fields := appendFields(make([]fieldInfo, 0, t.NumField()), t, nil)
+		slices.SortStableFunc(fields, func(a, b fieldInfo) int { return cmp.Compare(a.name, b.name) })
+		made.fields = slices.CompactFunc(fields, func(a, b fieldInfo) bool { return a.name == b.name })
 	}
 	typeInfos.Store(t, made)
 	return made
 }
 
-// addFields adds the fields of a struct, after those of its embedded structs, which they hide. The index
-// leads to the struct.
-func addFields(byName map[string]fieldInfo, t reflect.Type, index []int) {
-	var own []fieldInfo
-	for i := range t.NumField() {
+// appendFields appends the fields of a struct, and then those of its embedded structs, which they hide. The
+// index leads to the struct.
+func appendFields(fields []fieldInfo, t reflect.Type, index []int) []fieldInfo {
+	var inlined []fieldInfo
+	infos := make([]lazyInfo, t.NumField())
+	for i := range infos {
 		f := t.Field(i)
-		at := append(slices.Clone(index), i)
-		tag := f.Tag.Get("json")
+		at, tag := append(slices.Clip(index), i), f.Tag.Get("json")
 		name, options, _ := strings.Cut(tag, ",")
-		if embedded := embeddedStruct(f); embedded != nil && name == "" {
-			addFields(byName, embedded, at)
-			continue
+		switch embedded := embeddedStruct(f); {
+		case embedded != nil && name == "":
+			inlined = appendFields(inlined, embedded, at)
+		case f.IsExported() && tag != "-":
+			fields = append(fields, fieldInfo{cmp.Or(name, f.Name), at, hasOption(options, "omitempty"), hasOption(options, "omitzero"), &infos[i]})
 		}
-		if !f.IsExported() || tag == "-" {
-			continue
+	}
+	return append(fields, inlined...)
+}
+
+func hasOption(options, name string) bool {
+	for option := range strings.SplitSeq(options, ",") {
+		if option == name {
+			return true
 		}
-		of := strings.Split(options, ",")
-		own = append(own, fieldInfo{cmp.Or(name, f.Name), at, slices.Contains(of, "omitempty"), slices.Contains(of, "omitzero")})
 	}
-	for _, f := range own {
-		byName[f.name] = f
-	}
+	return false
 }
 
 // embeddedStruct returns the struct type that a field embeds, directly or by a pointer; else nil.
@@ -275,8 +295,13 @@ type converter interface{ ToUnstructured() any }
 
 // readerFor returns a function for a type whose reflect.Kind is not enough to read it; else nil.
 func readerFor(t reflect.Type) func(reflect.Value) node {
-	pointer := reflect.PointerTo(t) // it has the methods of the value, too
+	pointer := t                                      // has the methods of the value, too
+	if t.Name() != "" || t.Kind() == reflect.Struct { // others have none, and their pointer types are slow to make
+		pointer = reflect.PointerTo(t)
+	}
 	switch {
+	case t.Kind() == reflect.Pointer:
+		return nil
 	case t == reflect.TypeFor[intstr.IntOrString]():
 		return readIntOrString
 	case pointer.Implements(reflect.TypeFor[converter]()):

@@ -10,6 +10,7 @@ package fieldset
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +29,10 @@ type Fields struct {
 
 // None reports whether the manager owns nothing at the node or below.
 func (f Fields) None() bool { return f.set == nil }
+
+// IsWhole reports whether the manager owns the node, and no part of it by name: the node is atomic, or was
+// applied empty.
+func (f Fields) IsWhole() bool { return f.set != nil && f.set.isLeaf() }
 
 // Opaque reports whether some fields are in a format that this package does not know, so that nothing
 // can be said about them.
@@ -117,6 +122,9 @@ type set struct {
 	itemIndex map[string]int // where an item is, by its encoded identity
 }
 
+// leaf is the set of every node that is owned as a whole.
+var leaf = &set{}
+
 type field struct {
 	name string
 	set  *set
@@ -153,35 +161,72 @@ func (s *set) field(name string) *set {
 // parse parses the format FieldsV1: a tree whose keys are fields ("f:spec"), items by their keys
 // (`k:{"name":"web"}`) or their value (`v:"a"`), and the node itself ("."). Anything else makes the
 // set opaque.
-func parse(raw []byte) (*set, error) {
-	var tree map[string]any
-	if err := json.Unmarshal(raw, &tree); err != nil {
-		return nil, fmt.Errorf("parsing managed fields: %w", err)
+func parse(raw string) (*set, error) {
+	if !json.Valid([]byte(raw)) {
+		return nil, errors.New("parsing managed fields: they are no JSON")
 	}
-	return newSet(tree)
+	p := parser{rest: raw}
+	return p.readSet("the root")
 }
 
-func newSet(tree map[string]any) (*set, error) {
+// parser reads valid JSON. It is several times faster than decoding that into maps, which counts in the first
+// pass of a process.
+type parser struct{ rest string }
+
+// skip skips a token and the space before it, and reports whether it was there.
+func (p *parser) skip(token string) (found bool) {
+	p.rest, found = strings.CutPrefix(strings.TrimLeft(p.rest, " \t\r\n"), token)
+	return found
+}
+
+func (p *parser) readSet(of string) (*set, error) {
+	if p.skip("{}") || p.skip("null") {
+		return leaf, nil
+	}
+	if !p.skip("{") {
+		return nil, fmt.Errorf("parsing managed fields: %s is no set of fields", of)
+	}
 	s := &set{}
-	for name, node := range tree {
-		if name == "." {
-			continue
-		}
-		below, ok := node.(map[string]any)
-		if !ok && node != nil {
-			return nil, fmt.Errorf("parsing managed fields: %s is no set of fields", name)
-		}
-		sub, err := newSet(below)
+	for p.skip(`"`) {
+		name := p.readName()
+		p.skip(":")
+		sub, err := p.readSet(name)
 		if err != nil {
 			return nil, err
 		}
-		s.add(name, sub)
+		if name != "." {
+			s.add(name, sub)
+		}
+		p.skip(",")
 	}
+	p.skip("}")
 	slices.SortFunc(s.fields, func(a, b field) int { return strings.Compare(a.name, b.name) })
 	slices.SortFunc(s.items, func(a, b item) int { return strings.Compare(a.raw, b.raw) })
 	s.opaque = s.opaque || len(s.fields) > 0 && len(s.items) > 0
 	s.indexItems()
 	return s, nil
+}
+
+// readName reads the rest of a string after its opening quote.
+func (p *parser) readName() string {
+	end, escaped := 0, false
+	for ; p.rest[end] != '"'; end++ {
+		if p.rest[end] == '\\' {
+			end, escaped = end+1, true
+		}
+	}
+	name := p.rest[:end]
+	if p.rest = p.rest[end+1:]; escaped {
+		return unescape(name)
+	}
+	return name
+}
+
+func unescape(text string) (plain string) {
+	if plain = strings.ReplaceAll(text, `\"`, `"`); strings.Contains(plain, `\`) {
+		_ = json.Unmarshal([]byte(`"`+text+`"`), &plain) // it is valid
+	}
+	return plain
 }
 
 func (s *set) add(name string, sub *set) {

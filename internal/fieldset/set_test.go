@@ -1,7 +1,10 @@
 package fieldset
 
 import (
+	"encoding/json"
+	"slices"
 	"testing"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -241,8 +244,45 @@ func FuzzProgram(f *testing.F) {
 	})
 }
 
+// The parser reads what encoding/json reads.
+func FuzzParse(f *testing.F) {
+	f.Add(`{"f:a":{".":{},"f:b":null},"f:l":{"k:{\"type\":\"A\\\\\"}":{"f:type":{}}}}`)
+	f.Add(" { \"f:\\u00e9\\\\\" : { } , \"v:1\":{}\n}")
+	f.Add(`{"f:a":1}`)
+	f.Fuzz(func(t *testing.T, raw string) {
+		got, err := parse(raw)
+		var tree map[string]any
+		if json.Unmarshal([]byte(raw), &tree) != nil {
+			if err == nil {
+				t.Errorf("%q is accepted", raw)
+			}
+			return
+		}
+		canonical, _ := json.Marshal(tree)
+		want, wantErr := parse(string(canonical))
+		if err == nil && utf8.ValidString(raw) && (wantErr != nil || !hasAllFields(got, want)) {
+			t.Errorf("%q is read otherwise than %q (%v)", raw, canonical, wantErr)
+		}
+	})
+}
+
+// hasAllFields reports whether a has each field and item of b. It may have them twice, as JSON allows.
+func hasAllFields(a, b *set) bool {
+	for _, f := range b.fields {
+		if !slices.ContainsFunc(a.fields, func(other field) bool { return other.name == f.name && hasAllFields(other.set, f.set) }) {
+			return false
+		}
+	}
+	for _, i := range b.items {
+		if !slices.ContainsFunc(a.items, func(other item) bool { return other.raw == i.raw && hasAllFields(other.set, i.set) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // newFields parses the fields of an object without an owner.
 func newFields(raw []byte) (Fields, error) {
-	set, err := parse(raw)
+	set, err := parse(string(raw))
 	return Fields{set: set}, err
 }
