@@ -30,7 +30,7 @@ var layers = []layer{
 	{[]string{"api/..."}, []string{"k8s.io/apimachinery"}}, // for everybody, so they bring nothing along
 	{[]string{"internal/released"}, nil},                   // for tests
 	{[]string{"internal/passes"}, nil},                     // by which armaturetest reaches the operators of its process
-	{[]string{"internal/fieldset", "redact"}, data},
+	{[]string{"internal/fieldset", "internal/valid", "redact"}, data},
 	{[]string{"object"}, data},
 	{[]string{"condition", "feature", "merge", "schema/...", "edit"}, data},
 	{[]string{"internal/dedup"}, data},

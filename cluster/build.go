@@ -22,6 +22,7 @@ import (
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/component"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
 )
@@ -124,7 +125,7 @@ func (b *builder[T, C]) checkRoleNames() *componentBuilder[T, C] {
 	return c
 }
 
-func (id groupID) hasValidName() bool { return len(validation.IsDNS1123Label(id.name)) == 0 }
+func (id groupID) hasValidName() bool { return valid.DNSLabel(id.name) }
 
 // buildRole returns the components of a role: its first hooks, its role groups, and its budget with
 // its last hooks.

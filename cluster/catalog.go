@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/cluster/configfile"
@@ -17,6 +16,7 @@ import (
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/cluster/sidecar"
 	"github.com/armature-go/armature/cluster/workload"
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
 )
@@ -150,7 +150,7 @@ func (r *Role[C]) findProblems() []string {
 			problems = append(problems, problem)
 		}
 	}
-	require(len(validation.IsDNS1123Label(r.Name)) == 0, "its name is no DNS label")
+	require(valid.DNSLabel(r.Name), "its name is no DNS label")
 	require(r.Container.Image == "" && r.Container.Args == nil && r.Container.Resources.Size() == 0, "its container sets image, arguments or resources; use Image, Command and Defaults")
 	require(r.findPort("") == nil, "a port has no name")
 	for _, name := range r.ServicePorts {
@@ -160,7 +160,7 @@ func (r *Role[C]) findProblems() []string {
 	require(len(r.DataVolumes) == 0 || r.kind() == workload.StatefulSet, "only a StatefulSet has data volumes")
 	taken := []string{pod.TmpVolume}
 	for _, v := range r.DataVolumes {
-		require(len(validation.IsDNS1123Label(v.name())) == 0, "the name of data volume "+v.name()+" is no DNS label")
+		require(valid.DNSLabel(v.name()), "the name of data volume "+v.name()+" is no DNS label")
 		require(v.MountPath != "", "data volume "+v.name()+" has no mount path")
 		require(!pod.IsReservedVolume(v.name()) && !slices.Contains(taken, v.name()), "the name of data volume "+v.name()+" is taken")
 		taken = append(taken, v.name())

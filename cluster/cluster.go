@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/armature-go/armature/cluster/logging"
 	"github.com/armature-go/armature/cluster/platform"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/component"
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/object"
 )
 
@@ -256,7 +256,7 @@ func (inv *inventory[T, C]) selector(id groupID) labels.Set {
 func (inv *inventory[T, C]) identityLabels(id groupID, version string) labels.Set {
 	set := inv.selector(id)
 	set[managedByLabel] = "armature"
-	if version != "" && len(validation.IsValidLabelValue(version)) == 0 {
+	if version != "" && valid.LabelValue(version) {
 		set[versionLabel] = version
 	}
 	return set

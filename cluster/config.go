@@ -171,8 +171,15 @@ func buildClaimTemplate(v DataVolume, r v1alpha1.Resources) corev1.PersistentVol
 
 // prefixTrace puts the name of a source in front of every path.
 func prefixTrace(source string, trace merge.Trace) merge.Trace {
+	size := 0
+	for _, origin := range trace {
+		size += 1 + len(origin.Path)
+	}
+	paths := make([]string, 0, size)
 	for i := range trace {
-		trace[i].Path = append([]string{source}, trace[i].Path...)
+		start := len(paths)
+		paths = append(append(paths, source), trace[i].Path...)
+		trace[i].Path = slices.Clip(paths[start:])
 	}
 	return trace
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/armature-go/armature/cluster/pod"
 	"github.com/armature-go/armature/cluster/workload"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/merge"
 	"github.com/armature-go/armature/object"
 )
@@ -47,7 +48,7 @@ func (g *groupBuilder[T, C]) validateConfig() error {
 }
 
 func validateClassName(require requireFunc, field string, name *string) {
-	require(ptr.Deref(name, "") == "" || len(validation.IsDNS1123Subdomain(*name)) == 0, field, "the name is not valid; use lower-case letters, digits, and inner hyphens and dots")
+	require(ptr.Deref(name, "") == "" || valid.DNSSubdomain(*name), field, "the name is not valid; use lower-case letters, digits, and inner hyphens and dots")
 }
 
 func validateAnnotations(require requireFunc, field string, annotations map[string]string) {
@@ -111,7 +112,7 @@ func validateObject(obj object.Object) *merge.Error {
 	if service, ok := obj.(*corev1.Service); ok {
 		for _, p := range service.Spec.Ports {
 			needsName := p.Name != "" || len(service.Spec.Ports) > 1
-			if len(validation.IsValidPortNum(int(p.Port))) > 0 || needsName && len(validation.IsDNS1123Label(p.Name)) > 0 {
+			if len(validation.IsValidPortNum(int(p.Port))) > 0 || needsName && !valid.DNSLabel(p.Name) {
 				return &merge.Error{Path: []string{"spec", "ports", fmt.Sprintf("[port=%d]", p.Port)}, Problem: "give the port a number from 1 to 65535, and a name of lower-case letters, digits and inner hyphens"}
 			}
 		}

@@ -3,6 +3,7 @@ package component
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"io"
 	"maps"
@@ -190,7 +191,7 @@ func restartsOnConfigChange(c Component) bool {
 // writeValues writes the values that count to a hash. The UID of a Secret salts its
 // values, so that somebody who may only read pods cannot test guesses against the hash.
 func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, counts func(key string) bool) error {
-	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(dropMetadata(live))
+	all, err := readValues(live)
 	if err != nil {
 		return err
 	}
@@ -199,12 +200,10 @@ func writeValues(hash io.Writer, live object.Object, ref kind.ConfigReference, c
 		salt = string(live.GetUID())
 	}
 	var quoted []byte
-	for _, field := range dataFields {
-		values, _ := tree[field].(map[string]any)
+	for _, values := range all {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
 			if counts(name) {
-				value, _ := values[name].(string) // an empty one may be nil
-				quoted = appendQuoted(appendQuoted(appendQuoted(quoted[:0], salt), name), value)
+				quoted = appendQuoted(appendQuoted(appendQuoted(quoted[:0], salt), name), values[name])
 				_, _ = hash.Write(quoted) // a hash never fails to write
 			}
 		}
@@ -231,13 +230,30 @@ func appendQuoted(to []byte, text string) []byte {
 	return append(out, '"')
 }
 
-// dropMetadata leaves the values of a ConfigMap or Secret. Its managed fields are slow to convert.
-func dropMetadata(live object.Object) object.Object {
+// readValues returns the values of a ConfigMap or Secret as JSON has them, for each of dataFields.
+func readValues(live object.Object) ([]map[string]string, error) {
 	if c, ok := live.(*corev1.ConfigMap); ok {
-		return &corev1.ConfigMap{Data: c.Data, BinaryData: c.BinaryData}
+		return []map[string]string{c.Data, encodeValues(c.BinaryData)}, nil
 	}
 	if s, ok := live.(*corev1.Secret); ok {
-		return &corev1.Secret{Data: s.Data}
+		return []map[string]string{encodeValues(s.Data)}, nil
 	}
-	return live
+	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
+	all := make([]map[string]string, len(dataFields))
+	for i, field := range dataFields {
+		values, _ := tree[field].(map[string]any)
+		all[i] = make(map[string]string, len(values))
+		for name, value := range values {
+			all[i][name], _ = value.(string) // an empty one may be nil
+		}
+	}
+	return all, err
+}
+
+func encodeValues(values map[string][]byte) map[string]string {
+	encoded := make(map[string]string, len(values))
+	for name, value := range values {
+		encoded[name] = base64.StdEncoding.EncodeToString(value)
+	}
+	return encoded
 }

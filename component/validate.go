@@ -10,6 +10,7 @@ import (
 
 	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/kind"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
@@ -62,7 +63,7 @@ func (v *validator) checkComponent(i int, c Component) {
 		v.addProblem(field, "it has no name", "")
 	case v.names[c.Name]:
 		v.addProblem(field, "another component has this name", "")
-	default:
+	case !valid.LabelValue(c.Name):
 		for _, msg := range validation.IsValidLabelValue(c.Name) {
 			v.addProblem(field, "its name is no label value: "+msg, "")
 		}

@@ -13,6 +13,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	kjson "sigs.k8s.io/json"
 )
 
 // category is what a Go type is to a merge.
@@ -226,20 +229,35 @@ func (f *folder) encodeLeaf(t *goType, v reflect.Value, path []string) any {
 	case v.CanUint():
 		return v.Uint()
 	}
+	if tree, ok := f.encodeCommonLeaf(v, path); ok {
+		return tree
+	}
 	pointer := reflect.New(t.Type) // MarshalJSON may need a pointer, and may write through it
 	pointer.Elem().Set(v)
-	switch leaf := pointer.Interface().(type) { // common enough for a shortcut
-	case *resource.Quantity:
-		return leaf.String()
-	case *metav1.Duration:
-		return leaf.Duration.String()
-	}
 	var tree any
 	if convertJSON(pointer.Interface(), &tree) != nil {
 		f.refuse(path, notEncodable)
 	}
 	f.checkTree(tree, path)
 	return tree
+}
+
+// encodeCommonLeaf is a shortcut for the types that most configs have.
+func (f *folder) encodeCommonLeaf(v reflect.Value, path []string) (tree any, ok bool) {
+	if quantity, ok := reflect.TypeAssert[resource.Quantity](v); ok {
+		return quantity.String(), true
+	}
+	if duration, ok := reflect.TypeAssert[metav1.Duration](v); ok {
+		return duration.Duration.String(), true
+	}
+	if number, ok := reflect.TypeAssert[intstr.IntOrString](v); ok && number.Type == intstr.Int {
+		return int64(number.IntVal), true
+	}
+	if raw, ok := reflect.TypeAssert[runtime.RawExtension](v); ok && kjson.UnmarshalCaseSensitivePreserveInts(raw.Raw, &tree) == nil {
+		f.checkTree(tree, path)
+		return tree, true
+	}
+	return nil, false
 }
 
 // decodeTree is the inverse of encodeLayer. It is faster than a detour through JSON text, which it
@@ -337,6 +355,26 @@ func moveFields(t *goType, r *Rules, from, to reflect.Value, patches []any) {
 type structFolder struct {
 	folder
 	trace Trace
+
+	// The origins of the trace share this memory.
+	paths    []string
+	settings []Setting
+}
+
+// take returns so many items from the start of a block, which it replaces when it is used up.
+func take[T any](block *[]T, n int) []T {
+	if len(*block) < n {
+		*block = make([]T, max(n, 32))
+	}
+	items := (*block)[:n:n]
+	*block = (*block)[n:]
+	return items
+}
+
+func (f *structFolder) addOrigin(path []string, settings []Setting) {
+	kept := take(&f.paths, len(path))
+	copy(kept, path)
+	f.trace = append(f.trace, Origin{kept, settings})
 }
 
 // layerValue is what one layer has at a path.
@@ -375,7 +413,7 @@ func (f *structFolder) foldValue(t *goType, r *Rules, values []layerValue, into 
 		f.foldFields(t, r, values, allocate(into), path)
 	}
 	if len(f.trace) == leaves {
-		f.trace = append(f.trace, Origin{slices.Clone(path), []Setting{{values[0].layer, map[string]any{}}}})
+		f.addOrigin(path, []Setting{{values[0].layer, map[string]any{}}})
 	}
 	return true
 }
@@ -396,30 +434,39 @@ func (f *structFolder) foldFields(t *goType, r *Rules, values []layerValue, into
 
 func (f *structFolder) foldEntries(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) {
 	key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
-	entries := map[string][]layerValue{}
+	type namedValue struct {
+		name string
+		layerValue
+	}
+	entries := make([]namedValue, 0, 8)
 	for _, v := range values {
 		for entry := v.value.MapRange(); entry.Next(); {
 			key.SetIterKey(entry)
-			entries[key.String()] = append(entries[key.String()], layerValue{v.layer, reflect.Indirect(entry.Value())})
+			entries = append(entries, namedValue{key.String(), layerValue{v.layer, reflect.Indirect(entry.Value())}})
 		}
 	}
-	into.Set(reflect.MakeMapWithSize(t.Type, len(entries)))
-	for _, name := range sortKeys(entries) {
+	slices.SortStableFunc(entries, func(a, b namedValue) int { return cmp.Compare(a.name, b.name) })
+	into.Set(reflect.MakeMap(t.Type))
+	for len(entries) > 0 {
+		name, children := entries[0].name, values[len(values):]
+		for ; len(entries) > 0 && entries[0].name == name; entries = entries[1:] {
+			children = append(children, entries[0].layerValue)
+		}
 		key.SetString(name)
 		elem.SetZero()
-		if f.foldValue(t.elem, r.Each, entries[name], elem, append(path, name)) {
+		if f.foldValue(t.elem, r.Each, children, elem, append(path, name)) {
 			into.SetMapIndex(key, elem)
 		}
 	}
 }
 
 func (f *structFolder) foldSubtrees(t *goType, r *Rules, values []layerValue, path []string) (tree any) {
-	settings := make([]Setting, len(values))
+	settings := take(&f.settings, len(values))
 	for i, v := range values {
 		settings[i] = Setting{v.layer, f.encodeValue(t, r, v.value, path)}
 	}
 	if r.Strategy == Atomic && !slices.ContainsFunc(settings, func(s Setting) bool { return s.Value == nil }) {
-		f.trace = append(f.trace, Origin{slices.Clone(path), settings})
+		f.addOrigin(path, settings)
 		return settings[len(settings)-1].Value
 	}
 	f.changes = nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -66,12 +65,18 @@ func findPackProblem(files map[string]string, name string) string {
 	return ""
 }
 
-var illegalKeyPattern = regexp.MustCompile(`[^\w.-]`)
+func legalizeKeyRune(r rune) rune {
+	if r < utf8.RuneSelf && (unicode.IsLetter(r) || unicode.IsDigit(r) || r == '.' || r == '-') {
+		return r
+	}
+	return '_'
+}
 
 func deriveKey(name string) string {
-	if len(name) <= validation.DNS1123SubdomainMaxLength && !illegalKeyPattern.MatchString(name) {
+	legal := strings.Map(legalizeKeyRune, name)
+	if len(name) <= validation.DNS1123SubdomainMaxLength && legal == name {
 		return name
 	}
 	sum := sha256.Sum256([]byte(name))
-	return fmt.Sprintf("%.244s-%x", illegalKeyPattern.ReplaceAllString(name, "_"), sum[:4])
+	return fmt.Sprintf("%.244s-%x", legal, sum[:4])
 }

@@ -15,9 +15,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/armature-go/armature/cluster/platform"
+	"github.com/armature-go/armature/internal/valid"
 )
 
 // VolumeName is the name of the volume with the log files. It has a directory for each producer.
@@ -81,7 +81,7 @@ func (p Producer) findProblem(earlier []Producer) string {
 	switch {
 	case p.Framework != "" && !known:
 		return fmt.Sprintf("there is no framework %q", p.Framework)
-	case p.Container == "" || len(validation.IsDNS1123Label(p.dir())) > 0:
+	case p.Container == "" || !valid.DNSLabel(p.dir()):
 		return "Container and LogDir must be DNS labels"
 	case !logFileSyntax.MatchString(p.file()) || !strings.HasSuffix(p.file(), f.suffix):
 		return "LogFile must be a plain name that ends in " + cmp.Or(f.suffix, "a suffix that Vector reads, such as .stdout.log")

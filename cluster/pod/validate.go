@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
 
+	"github.com/armature-go/armature/internal/valid"
 	"github.com/armature-go/armature/merge"
 )
 
@@ -52,7 +53,7 @@ func ValidateMetadata(obj metav1.Object) *merge.Error {
 	var v validator
 	v.checkLabels(obj.GetLabels(), "metadata", "labels")
 	for _, key := range slices.Sorted(maps.Keys(obj.GetAnnotations())) {
-		v.require(isKey(strings.ToLower(key)), badKey, "metadata", "annotations", key)
+		v.require(valid.QualifiedName(strings.ToLower(key)), badKey, "metadata", "annotations", key)
 	}
 	v.require(apivalidation.ValidateAnnotationsSize(obj.GetAnnotations()) == nil, "the annotations are larger than 256 KiB; shorten them", "metadata", "annotations")
 	return v.first
@@ -65,7 +66,7 @@ func FindResourceProblem(r corev1.ResourceRequirements, name corev1.ResourceName
 	isExtended := strings.Contains(string(name), "/")
 	isStandard := slices.Contains([]corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory, corev1.ResourceEphemeralStorage}, name)
 	switch {
-	case !isKey(string(name)), !isStandard && !isExtended && !strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix):
+	case !valid.QualifiedName(string(name)), !isStandard && !isExtended && !strings.HasPrefix(string(name), corev1.ResourceHugePagesPrefix):
 		return "there is no such resource; name an extended one with its domain, as in example.com/gpu"
 	case !isInRange(request) || !isInRange(limit): // comparing 1e999999999 would take hours
 		return "the amount is out of range; use one from 0 to 1E"
@@ -86,10 +87,8 @@ const (
 	badWeight     = "a weight is out of range; use one from 1 to 100"
 )
 
-func isKey(key string) bool { return len(validation.IsQualifiedName(key)) == 0 }
-
 func isObjectName(name string) bool {
-	return name == "" || len(validation.IsDNS1123Subdomain(name)) == 0
+	return name == "" || valid.DNSSubdomain(name)
 }
 
 // validator keeps the first problem.
@@ -103,14 +102,14 @@ func (v *validator) require(ok bool, problem string, at ...string) { //nolint:re
 
 func (v *validator) checkLabels(set map[string]string, parent, field string) {
 	for _, key := range slices.Sorted(maps.Keys(set)) {
-		v.require(isKey(key), badKey, parent, field, key)
-		v.require(len(validation.IsValidLabelValue(set[key])) == 0, badValue, parent, field, key)
+		v.require(valid.QualifiedName(key), badKey, parent, field, key)
+		v.require(valid.LabelValue(set[key]), badValue, parent, field, key)
 	}
 }
 
 func (v *validator) checkName(name, list string, taken map[string]bool) {
 	at := []string{"spec", list, "[name=" + name + "]"}
-	v.require(len(validation.IsDNS1123Label(name)) == 0, "the name is not valid; use at most 63 lower-case letters, digits and inner hyphens", at...)
+	v.require(valid.DNSLabel(name), "the name is not valid; use at most 63 lower-case letters, digits and inner hyphens", at...)
 	v.require(!taken[name], "the name is taken; choose another one", at...)
 	taken[name] = true
 }
@@ -123,7 +122,7 @@ func (v *validator) checkContainer(c listedContainer) {
 	for _, p := range c.Ports {
 		item := fmt.Sprintf("[containerPort=%d]", p.ContainerPort)
 		require(len(validation.IsValidPortNum(int(p.ContainerPort))) == 0, "the port is out of range; use one from 1 to 65535", "ports", item)
-		require(p.Name == "" || !ports[p.Name] && len(validation.IsValidPortName(p.Name)) == 0, "the port needs a name of its own; use at most 15 lower-case letters, digits and inner hyphens", "ports", item)
+		require(p.Name == "" || !ports[p.Name] && valid.PortName(p.Name), "the port needs a name of its own; use at most 15 lower-case letters, digits and inner hyphens", "ports", item)
 		ports[p.Name] = true
 	}
 	for _, m := range c.VolumeMounts {
@@ -166,9 +165,9 @@ func (v *validator) checkToleration(t corev1.Toleration, at ...string) {
 	exists := t.Operator == corev1.TolerationOpExists
 	v.checkEnum(string(t.Operator), []string{"Equal", "Exists", "Gt", "Lt"}, append(at, "operator")...)
 	v.checkEnum(string(t.Effect), []string{"NoExecute", "NoSchedule", "PreferNoSchedule"}, append(at, "effect")...)
-	v.require(isKey(t.Key) || t.Key == "" && exists, badKey, append(at, "key")...)
+	v.require(valid.QualifiedName(t.Key) || t.Key == "" && exists, badKey, append(at, "key")...)
 	v.require(!exists || t.Value == "", "the operator Exists takes no value; remove it, or use Equal", append(at, "value")...)
-	v.require(t.Operator == "Gt" || t.Operator == "Lt" || len(validation.IsValidLabelValue(t.Value)) == 0, badValue, append(at, "value")...)
+	v.require(t.Operator == "Gt" || t.Operator == "Lt" || valid.LabelValue(t.Value), badValue, append(at, "value")...)
 	v.require(t.TolerationSeconds == nil || t.Effect == corev1.TaintEffectNoExecute, "it applies only to evictions; set effect to NoExecute", append(at, "tolerationSeconds")...)
 }
 
@@ -194,7 +193,7 @@ func (v *validator) checkNodeAffinity(a *corev1.NodeAffinity, at ...string) {
 		for _, e := range term.MatchExpressions {
 			n := len(e.Values)
 			fits := map[corev1.NodeSelectorOperator]bool{"In": n > 0, "NotIn": n > 0, "Exists": n == 0, "DoesNotExist": n == 0, "Gt": n == 1, "Lt": n == 1}
-			v.require(isKey(e.Key) && fits[e.Operator], fmt.Sprintf("the expression for %q is not valid; use a label key, and In or NotIn with values, Gt or Lt with one, or Exists or DoesNotExist with none", e.Key), at...)
+			v.require(valid.QualifiedName(e.Key) && fits[e.Operator], fmt.Sprintf("the expression for %q is not valid; use a label key, and In or NotIn with values, Gt or Lt with one, or Exists or DoesNotExist with none", e.Key), at...)
 		}
 	}
 }
@@ -206,7 +205,7 @@ func (v *validator) checkPodAffinity(a corev1.PodAffinity, at ...string) {
 		terms = append(terms, preferred.PodAffinityTerm)
 	}
 	for _, term := range terms {
-		v.require(isKey(term.TopologyKey), "a term has no valid topologyKey; set it to a node label such as "+corev1.LabelHostname, at...)
+		v.require(valid.QualifiedName(term.TopologyKey), "a term has no valid topologyKey; set it to a node label such as "+corev1.LabelHostname, at...)
 		_, err := metav1.LabelSelectorAsSelector(term.LabelSelector) // its text depends on the order of a map
 		v.require(err == nil, "a labelSelector is not valid; check its keys, operators and values", at...)
 	}

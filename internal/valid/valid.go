@@ -1,0 +1,40 @@
+// Package valid checks names as Kubernetes does, and remembers recent ones that passed.
+//
+// The checks are regular expressions, and each pass asks about the same few names.
+package valid
+
+import (
+	"hash/maphash"
+	"strings"
+	"sync/atomic"
+
+	"k8s.io/apimachinery/pkg/util/validation"
+)
+
+// The checks report whether a text is such a name. They are safe for concurrent use.
+var (
+	DNSLabel      = remember(validation.IsDNS1123Label)
+	DNSSubdomain  = remember(validation.IsDNS1123Subdomain)
+	LabelValue    = remember(validation.IsValidLabelValue)
+	PortName      = remember(validation.IsValidPortName)
+	QualifiedName = remember(validation.IsQualifiedName)
+)
+
+// slots is how many names a check remembers at most.
+const slots = 256
+
+func remember(problems func(string) []string) func(string) bool {
+	var passed [slots]atomic.Pointer[string]
+	seed := maphash.MakeSeed()
+	return func(name string) bool {
+		slot := &passed[maphash.String(seed, name)%slots]
+		if known := slot.Load(); known != nil && *known == name {
+			return true
+		}
+		if len(problems(name)) > 0 {
+			return false
+		}
+		slot.Store(new(strings.Clone(name))) // it may be part of a large text
+		return true
+	}
+}
