@@ -293,3 +293,16 @@ func TestTypedClaimTemplatesAreNoDifference(t *testing.T) {
 		}
 	}
 }
+
+// The server fills an empty spec with defaults that cannot be changed. They do not become ours.
+func TestAnEmptySpecClaimsNoDefaults(t *testing.T) {
+	f := setUp(t)
+	f.owner = f.clusterOwner()
+	driver := f.yaml(`{apiVersion: storage.k8s.io/v1, kind: CSIDriver, metadata: {name: ` + f.ns + `}, spec: {}}`)
+	driver.SetNamespace("")
+	f.apply(driver, object.OpCreated)
+	driver.SetLabels(map[string]string{"a": "b"})
+	if fields := fmt.Sprint(f.apply(driver, object.OpUpdated).GetManagedFields()); !strings.Contains(fields, `"f:spec":{}`) {
+		t.Errorf("we own more than an empty spec: %s", fields)
+	}
+}
