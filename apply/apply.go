@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/condition"
@@ -42,6 +43,10 @@ type Options struct {
 	// owner.
 	OwnerKinds []schema.GroupVersionKind
 
+	// ListByOwner returns the objects that the client would list by [OwnerIndex], for a cache that can do
+	// so without copies. Nil means that the client lists them.
+	ListByOwner func(kind schema.GroupVersionKind, owner types.UID) ([]object.Object, error)
+
 	// NoFinalizer keeps the finalizer off the owners of tracked objects, for programs that do not
 	// stay to remove it. The objects then outlive their owner.
 	NoFinalizer bool
@@ -55,6 +60,7 @@ type Options struct {
 type Applier struct {
 	client               client.Client
 	apiReader            client.Reader
+	listByOwner          func(schema.GroupVersionKind, types.UID) ([]object.Object, error) // nil for none
 	now                  func() time.Time
 	controller           string
 	formerManagers       []string
@@ -77,7 +83,7 @@ type Applier struct {
 func New(c client.Client, controller string, opts Options) *Applier {
 	a := &Applier{
 		client: c, apiReader: c, now: time.Now, controller: controller, formerManagers: slices.Concat(opts.FormerManagers, opts.Former), kinds: builtin, serverMinor: opts.Minor, //nolint:forbidigo // the system clock is the default
-		fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers, noFinalizer: opts.NoFinalizer,
+		listByOwner: opts.ListByOwner, fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers, noFinalizer: opts.NoFinalizer,
 	}
 	if reader := cmp.Or(opts.APIReader, opts.Live); reader != nil {
 		a.apiReader = reader

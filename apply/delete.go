@@ -209,7 +209,7 @@ func (a *Applier) managedFieldsWithout(owner, live object.Object, key object.Key
 func (a *Applier) Owned(ctx context.Context, owner object.Object, kinds []schema.GroupVersionKind) ([]object.Object, error) {
 	var owned []object.Object
 	for _, gvk := range kinds {
-		found, err := a.listObjects(ctx, gvk, owner.GetNamespace(), client.MatchingFields{OwnerIndex: string(owner.GetUID())}, client.UnsafeDisableDeepCopy)
+		found, err := a.listIndexed(ctx, owner, gvk)
 		if err != nil {
 			return nil, err
 		}
@@ -224,6 +224,13 @@ func (a *Applier) Owned(ctx context.Context, owner object.Object, kinds []schema
 		}
 	}
 	return owned, nil
+}
+
+func (a *Applier) listIndexed(ctx context.Context, owner object.Object, gvk schema.GroupVersionKind) ([]object.Object, error) {
+	if a.listByOwner != nil {
+		return a.listByOwner(gvk, owner.GetUID())
+	}
+	return a.listObjects(ctx, gvk, owner.GetNamespace(), client.MatchingFields{OwnerIndex: string(owner.GetUID())}, client.UnsafeDisableDeepCopy)
 }
 
 // withKind returns an object that tells its kind. Objects of the cache have no kind set, and for most

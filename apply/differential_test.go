@@ -93,9 +93,17 @@ func TestNoForeignWriteIsMissed(t *testing.T) {
 	f.must(typesOf(f.Scheme()))
 	clusterOwner := f.clusterOwner()
 	kinds := append(slices.Clone(sampleKinds), gadget)
-	counts := map[string]*tally{}
+	counts, fixtures := map[string]*tally{}, map[string]fixture{}
 	for _, k := range kinds {
-		counts[k.name] = &tally{}
+		own := *f
+		switch {
+		case k.cluster:
+			own.owner = clusterOwner
+		case k.alone:
+			own.ns = f.cluster.Namespace(t)
+			own.owner = own.thing("owner")
+		}
+		counts[k.name], fixtures[k.name] = &tally{}, own
 	}
 	round := func(n uint64, wanted func(kind string) bool) {
 		var mu sync.Mutex
@@ -108,11 +116,8 @@ func TestNoForeignWriteIsMissed(t *testing.T) {
 			free <- struct{}{}
 			workers.Go(func() {
 				defer func() { <-free }()
-				e := &episode{fixture: *f, kind: kind, g: generator{rand.New(rand.NewPCG(*seed, n<<8|uint64(i)))}}
+				e := &episode{fixture: fixtures[kind.name], kind: kind, g: generator{rand.New(rand.NewPCG(*seed, n<<8|uint64(i)))}}
 				e.name = fmt.Sprintf("%s-%d-%d", f.ns, i, n)
-				if kind.cluster {
-					e.owner = clusterOwner
-				}
 				e.run()
 				mu.Lock()
 				defer mu.Unlock()
@@ -193,7 +198,7 @@ func (e *episode) run() {
 	c := &gate{Client: e.WithWatch}
 	now := time.Now()
 	warm := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch, Now: func() time.Time { return now }})
-	if _, err := warm.Apply(e.Context(), e.owner, "store", desired); err != nil {
+	if err := e.applyAsInAPass(c, warm, desired); err != nil {
 		e.Errorf("%s: %v", e.name, err)
 		return
 	}
@@ -209,6 +214,22 @@ func (e *episode) run() {
 			return
 		}
 	}
+}
+
+// applyAsInAPass applies the object unless the applier finds it unchanged.
+func (e *episode) applyAsInAPass(cache *gate, a *apply.Applier, desired object.Object) error {
+	gvk, err := object.GVK(e.Scheme(), desired)
+	e.must(err)
+	live, err := object.NewForKind(e.Scheme(), gvk)
+	e.must(err)
+	if cache.Get(e.Context(), client.ObjectKeyFromObject(desired), live) != nil {
+		live = nil
+	}
+	digest, unchanged := a.IsUnchanged(e.owner, "store", desired, live, object.ApplyOptions{})
+	if !unchanged {
+		_, err = a.Apply(e.Context(), e.owner, "store", desired, object.ApplyOptions{Digest: digest})
+	}
+	return err
 }
 
 // payload is what an applier sends for the object.
@@ -267,7 +288,7 @@ func (e *episode) step(c *gate, warm *apply.Applier, desired object.Object, payl
 	}
 	e.log = append(e.log, by.name)
 	c.closed = true
-	_, warmErr := warm.Apply(e.Context(), e.owner, "store", desired)
+	warmErr := e.applyAsInAPass(c, warm, desired)
 	_, coldErr := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch}).Apply(e.Context(), e.owner, "store", desired)
 	c.closed = false
 	// The write made it somebody else's: with another UID in the reference, that of an earlier owner.
@@ -323,7 +344,7 @@ func (e *episode) step(c *gate, warm *apply.Applier, desired object.Object, payl
 			e.adoptions++
 		}
 	}
-	if _, err := warm.Apply(e.Context(), e.owner, "store", desired); err != nil {
+	if err := e.applyAsInAPass(c, warm, desired); err != nil {
 		e.Errorf("%s, %v: %v", e.name, e.log, err)
 		return false
 	}

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unique"
 
 	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
@@ -40,6 +42,7 @@ type record struct {
 	desired     fieldset.Hash   // of the desired tree and the options
 	digest      string          // of what that tree was made from; empty if it is not known
 	inputs      uint64          // a hash of what the object was rendered from; 0 if it is not known
+	revision    uint64          // a hash of the revision at which it was found to have that digest; 0 if there is none
 	apiVersion  string          // of our entry in the managed fields
 	fields      fieldset.Fields // in that entry
 	projection  fieldset.Hash   // of the values of those fields
@@ -59,8 +62,22 @@ type record struct {
 // records holds one record for each object of each owner.
 type records struct {
 	mu      sync.Mutex
-	byOwner map[types.UID]map[object.Key]*record
+	byOwner map[types.UID]map[recordKey]*record
 	taken   map[types.UID][]object.Key // objects that already existed when the owner tried to create them
+}
+
+// recordKey is an [object.Key] in half the memory.
+type recordKey struct {
+	kind            unique.Handle[schema.GroupVersionKind]
+	namespace, name string
+}
+
+func recordKeyOf(key object.Key) recordKey {
+	return recordKey{unique.Make(key.GVK), key.Namespace, key.Name}
+}
+
+func (k recordKey) objectKey() object.Key {
+	return object.Key{GVK: k.kind.Value(), Namespace: k.namespace, Name: k.name}
 }
 
 func (r *records) markTaken(owner types.UID, key object.Key) {
@@ -81,7 +98,7 @@ func (r *records) isTaken(owner types.UID, key object.Key) bool {
 func (r *records) get(owner types.UID, key object.Key) (record, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec := r.byOwner[owner][key]; rec != nil {
+	if rec := r.byOwner[owner][recordKeyOf(key)]; rec != nil {
 		return *rec, true
 	}
 	return record{}, false
@@ -91,22 +108,22 @@ func (r *records) put(owner types.UID, key object.Key, rec record) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.byOwner == nil {
-		r.byOwner = map[types.UID]map[object.Key]*record{}
+		r.byOwner = map[types.UID]map[recordKey]*record{}
 	}
 	if r.byOwner[owner] == nil {
-		r.byOwner[owner] = map[object.Key]*record{}
+		r.byOwner[owner] = map[recordKey]*record{}
 	}
-	if old := r.byOwner[owner][key]; old != nil {
+	if old := r.byOwner[owner][recordKeyOf(key)]; old != nil {
 		rec.recreation, rec.pendingWrite = old.recreation, old.pendingWrite // they do not depend on this apply
 	}
-	r.byOwner[owner][key] = &rec
+	r.byOwner[owner][recordKeyOf(key)] = &rec
 }
 
 // update changes a record, if there is one.
 func (r *records) update(owner types.UID, key object.Key, change func(*record)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec := r.byOwner[owner][key]; rec != nil {
+	if rec := r.byOwner[owner][recordKeyOf(key)]; rec != nil {
 		change(rec)
 	}
 }
@@ -119,14 +136,18 @@ func (r *records) setPendingWrite(owner types.UID, key object.Key, ahead *pendin
 func (r *records) remove(owner types.UID, key object.Key) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.byOwner[owner], key)
+	delete(r.byOwner[owner], recordKeyOf(key))
 }
 
 // keys returns the keys of all objects of the owner.
 func (r *records) keys(owner types.UID) []object.Key {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Collect(maps.Keys(r.byOwner[owner]))
+	keys := make([]object.Key, 0, len(r.byOwner[owner]))
+	for key := range r.byOwner[owner] {
+		keys = append(keys, key.objectKey())
+	}
+	return keys
 }
 
 // trackedKeys returns the keys of the owner's tracked objects.
@@ -136,7 +157,7 @@ func (r *records) trackedKeys(owner types.UID) []object.Key {
 	var keys []object.Key
 	for key, rec := range r.byOwner[owner] {
 		if rec.tracked {
-			keys = append(keys, key)
+			keys = append(keys, key.objectKey())
 		}
 	}
 	return keys
@@ -191,9 +212,7 @@ func (a *Applier) isUpToDate(ctx context.Context, req request, existing object.O
 		a.warnStrippedManagedFields(ctx, req.owner, rec, existing)
 		return true, nil
 	}
-	own := findManagedFields(existing, a.FieldManager(req.owner), "")
-	fields, _ := a.fieldSets.Get(own, req.owner.GetUID()) // fields that cannot be parsed differ from the record's
-	if own == nil || own.APIVersion != rec.apiVersion || fields != rec.fields || rec.fields.Project(existing) != rec.projection {
+	if !a.hasRecordedFields(req.owner, &rec, existing) {
 		if len(req.options.Yield)+len(req.options.Ignore) == 0 {
 			return false, nil
 		}
@@ -207,6 +226,13 @@ func (a *Applier) isUpToDate(ctx context.Context, req request, existing object.O
 	rec.resourceVersion, rec.verifiedAt = existing.GetResourceVersion(), now
 	a.records.put(req.owner.GetUID(), req.key, rec)
 	return true, nil
+}
+
+// hasRecordedFields reports whether we own the same fields of an object as the record says, with the same values.
+func (a *Applier) hasRecordedFields(owner object.Object, rec *record, live object.Object) bool {
+	own := findManagedFields(live, a.FieldManager(owner), "")
+	fields, _ := a.fieldSets.Get(own, owner.GetUID()) // fields that cannot be parsed differ from the record's
+	return own != nil && own.APIVersion == rec.apiVersion && fields == rec.fields && rec.fields.Project(live) == rec.projection
 }
 
 // warnStrippedManagedFields logs once if objects lack the managed fields that the server had sent.

@@ -72,7 +72,7 @@ func hashRequest(tree map[string]any, options object.ApplyOptions) fieldset.Hash
 
 // dropHints returns the options without those that say nothing about the result.
 func dropHints(options object.ApplyOptions) *object.ApplyOptions {
-	options.Tree, options.Digest, options.Inputs, options.Secrets = nil, "", "", nil
+	options.Tree, options.Digest, options.Inputs, options.Revision, options.Secrets = nil, "", "", "", nil
 	return &options
 }
 

@@ -9,7 +9,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -171,11 +170,7 @@ func (a *Applier) OwnStatus(owner object.Object) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	live, err := statusOf(owner)
-	if err != nil || live == nil {
-		return nil, err
-	}
-	own, _ := fields.Field("status").Select(live).(map[string]any)
+	own, _ := fields.Field("status").Select(fieldset.Extract(owner, "status")).(map[string]any)
 	return own, nil
 }
 
@@ -214,10 +209,7 @@ func (a *Applier) removeRetiredConditions(ctx context.Context, key object.Key, o
 		return err
 	}
 	written := conditionTypes(own["conditions"])
-	live, err := statusOf(owner)
-	if err != nil {
-		return err
-	}
+	live, _ := fieldset.Extract(owner, "status").(map[string]any)
 	reported := conditionTypes(status["conditions"])
 	steps := []patchStep{{Op: "test", Path: "/metadata/uid", Value: owner.GetUID()}}
 	liveTypes := conditionTypes(live["conditions"])
@@ -246,15 +238,6 @@ func conditionTypes(list any) []string {
 		types = append(types, item.Type)
 	}
 	return types
-}
-
-func statusOf(owner object.Object) (map[string]any, error) {
-	tree, err := runtime.DefaultUnstructuredConverter.ToUnstructured(owner)
-	if err != nil {
-		return nil, fmt.Errorf("reading the status of %s: %w", owner.GetName(), err)
-	}
-	live, _, err := unstructured.NestedMap(tree, "status")
-	return live, err
 }
 
 // toJSONTree converts typed values into maps, lists and scalars, with numbers as the server's answers

@@ -1,8 +1,6 @@
 package apply
 
 import (
-	"time"
-
 	"github.com/armature-go/armature/internal/fieldset"
 	"github.com/armature-go/armature/object"
 )
@@ -20,24 +18,51 @@ func (a *Applier) IsUnchanged(owner object.Object, component string, desired, li
 	sum := fieldset.Digest(component, desired, dropHints(options))
 	digest = string(sum[:])
 	rec, _ := a.records.get(owner.GetUID(), key)
-	if live == nil || rec.digest != digest || !rec.isSettled(live, a.now()) {
+	if rec.digest != digest || !a.isSettled(owner, key, &rec, live) {
 		return digest, false
 	}
-	notes, _ := a.fightNotes(owner, key)
-	deleting := owner.GetDeletionTimestamp() != nil || live.GetDeletionTimestamp() != nil
-	return digest, len(notes) == 0 && !deleting && len(a.otherOwners(owner, live)) == 0 && !a.needsMigration(owner, live)
+	a.records.update(owner.GetUID(), key, func(rec *record) { rec.revision = hashInputs(options.Revision) })
+	return digest, true
 }
 
-// isSettled reports whether the record is about this version of the object, and leaves nothing to check or report.
-func (r *record) isSettled(live object.Object, now time.Time) bool {
-	current := r.uid == live.GetUID() && r.resourceVersion == live.GetResourceVersion() && now.Sub(r.verifiedAt) <= r.revalidateAfter
-	return current && r.exact && !r.alwaysApply && r.pendingWrite == nil && len(r.ignored) == 0
+// IsUnchangedAt is [Applier.IsUnchanged] without a desired object, for one that it has found unchanged at the
+// same [object.ApplyOptions].Revision.
+func (a *Applier) IsUnchangedAt(owner object.Object, key object.Key, live object.Object, revision string) bool {
+	if revision == "" {
+		return false
+	}
+	rec, _ := a.records.get(owner.GetUID(), key)
+	return rec.revision == hashInputs(revision) && a.isSettled(owner, key, &rec, live)
+}
+
+// isSettled reports whether the object is as the record has it, and there is nothing to check or report.
+func (a *Applier) isSettled(owner object.Object, key object.Key, rec *record, live object.Object) bool {
+	switch {
+	case live == nil, rec.uid != live.GetUID(), a.now().Sub(rec.verifiedAt) > rec.revalidateAfter:
+		return false
+	case !rec.exact, rec.alwaysApply, rec.pendingWrite != nil, len(rec.ignored) > 0:
+		return false
+	case owner.GetDeletionTimestamp() != nil, live.GetDeletionTimestamp() != nil, len(a.otherOwners(owner, live)) > 0, a.needsMigration(owner, live):
+		return false
+	}
+	if notes, _ := a.fightNotes(owner, key); len(notes) > 0 {
+		return false
+	}
+	version := live.GetResourceVersion()
+	if version == rec.resourceVersion {
+		return true
+	}
+	if !ownsByMetadata(owner, live) || !a.hasRecordedFields(owner, rec, live) {
+		return false
+	}
+	a.records.update(owner.GetUID(), key, func(rec *record) { rec.resourceVersion = version }) // a status, or a field of somebody else
+	return true
 }
 
 // rememberDigest stores the digest of a request that has succeeded, unless a fight has postponed it.
 func (a *Applier) rememberDigest(req request) {
 	a.records.update(req.owner.GetUID(), req.key, func(rec *record) {
-		if rec.desired == req.hash {
+		if rec.revision = 0; rec.desired == req.hash {
 			rec.digest = req.options.Digest
 		}
 	})

@@ -30,10 +30,18 @@ func TestIsUnchanged(t *testing.T) {
 		"component": func(c *call) { c.component = "other" },
 		"options":   func(c *call) { c.options.DrainBeforeDelete = true },
 		"version":   func(c *call) { c.live.SetResourceVersion(c.live.GetResourceVersion() + "0") },
-		"uid":       func(c *call) { c.live.SetUID("restored") },
-		"gone":      func(c *call) { c.live = nil },
-		"owner":     func(c *call) { c.owner.SetDeletionTimestamp(new(metav1.Now())) },
-		"time":      func(c *call) { c.now = c.now.Add(time.Hour) },
+		"value": func(c *call) {
+			c.live.SetResourceVersion(c.live.GetResourceVersion() + "0")
+			c.live.(*corev1.ConfigMap).Data["k"] = "2"
+		},
+		"managers": func(c *call) {
+			c.live.SetResourceVersion(c.live.GetResourceVersion() + "0")
+			c.live.SetManagedFields(nil)
+		},
+		"uid":   func(c *call) { c.live.SetUID("restored") },
+		"gone":  func(c *call) { c.live = nil },
+		"owner": func(c *call) { c.owner.SetDeletionTimestamp(new(metav1.Now())) },
+		"time":  func(c *call) { c.now = c.now.Add(time.Hour) },
 		"another-apply": func(c *call) {
 			f.apply(f.configMap("another-apply", "k=2"), object.OpUpdated)
 			c.live = f.apply(f.configMap("another-apply", "k=2"), object.OpNone)
@@ -45,8 +53,23 @@ func TestIsUnchanged(t *testing.T) {
 		c.options.Digest, _ = f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options)
 		_, err := f.applier.Apply(t.Context(), c.owner, c.component, c.desired, c.options)
 		f.must(err)
+		key, err := object.KeyOf(f.Scheme(), c.desired)
+		f.must(err)
+		c.options.Revision = "1"
+		if f.applier.IsUnchangedAt(c.owner, key, c.live, "1") {
+			t.Errorf("%s: the object is unchanged at a revision at which it was not rendered", name)
+		}
+		f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options)
 		change(c)
-		if _, got := f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options); got != (name == "nothing") {
+		want := name == "nothing" || name == "version"
+		rendersOtherwise := name == "desired" || name == "component" || name == "options"
+		if rendersOtherwise {
+			c.options.Revision = "2"
+		}
+		if got := f.applier.IsUnchangedAt(c.owner, key, c.live, c.options.Revision); got != want {
+			t.Errorf("%s has changed, and IsUnchangedAt is %t", name, got)
+		}
+		if _, got := f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options); got != want {
 			t.Errorf("%s has changed, and IsUnchanged is %t", name, got)
 		}
 	}

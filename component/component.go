@@ -175,6 +175,10 @@ type Env struct {
 	// down writes that differ all the same, and reports them. Empty means unknown.
 	Inputs string
 
+	// Revision changes with everything that the components were built from, without exception. An object
+	// that was found unchanged is not rendered again at the same revision. Empty means unknown.
+	Revision string
+
 	// Owned is what the applier's Owned has returned for this pass, if the caller has that already. Nil
 	// means that the pass asks the applier.
 	Owned []object.Object

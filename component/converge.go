@@ -73,16 +73,22 @@ func (r *componentRun) checkContent() (err error) {
 // prepare renders an object and checks its content. An object that the applier finds unchanged has been
 // checked before, and needs no apply unless the configuration of its pods changes.
 func (r *componentRun) prepare(e *entry) (err error) {
+	p := r.pass
+	applier, canSkip := p.env.Applier.(*apply.Applier)
+	live := p.owned[e.key]
+	canSkip = canSkip && isUnstructured(e.Object) == isUnstructured(live)
+	if canSkip && !e.RestartOnConfigChange && applier.IsUnchangedAt(p.owner, e.key, live, p.env.Revision) {
+		p.skipApply(e)
+		return nil
+	}
 	if e.rendered, err = e.render(); err != nil {
 		return nil //nolint:nilerr // it counts when the resource has its turn
 	}
-	p := r.pass
-	if applier, ok := p.env.Applier.(*apply.Applier); ok {
+	if applier != nil {
 		var unchanged bool
-		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, p.owned[e.key], e.applyOptions(p.env))
-		if unchanged && isUnstructured(e.rendered) == isUnstructured(p.owned[e.key]) {
-			live, err := p.liveForRules(e)
-			e.applied = &applied{apply.Result{Op: object.OpNone, Live: live}, err}
+		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, live, e.applyOptions(p.env))
+		if unchanged && isUnstructured(e.rendered) == isUnstructured(live) {
+			p.skipApply(e)
 			return nil
 		}
 	}
@@ -90,6 +96,12 @@ func (r *componentRun) prepare(e *entry) (err error) {
 		return err
 	}
 	return p.env.Kinds.CheckExpiry(e.key.GVK, e.tree)
+}
+
+// skipApply gives a resource the result of an apply that changes nothing.
+func (p *pass) skipApply(e *entry) {
+	live, err := p.liveForRules(e)
+	e.applied = &applied{apply.Result{Op: object.OpNone, Live: live}, err}
 }
 
 // liveForRules returns the live object of a resource: a copy if the author's code gets it, which might change it.
@@ -283,6 +295,10 @@ func (r *componentRun) applyOrObserve(ctx context.Context, e entry) (live object
 
 // applyResource renders and applies an object, without regard to its guard.
 func (r *componentRun) applyResource(ctx context.Context, e entry) (object.Object, object.Op, error) {
+	if e.applied != nil && e.rendered == nil && e.applied.err == nil { // unchanged at this revision
+		r.recordApply(e, e.applied.result, "")
+		return e.applied.result.Live, object.OpNone, nil
+	}
 	desired, err := e.rendered, error(nil)
 	if desired == nil {
 		desired, err = e.render()

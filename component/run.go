@@ -268,6 +268,7 @@ func (r *componentRun) reconcile(ctx context.Context) {
 		}
 		for _, cell := range d.Writes {
 			cell.Clear()
+			r.pass.env.Revision = "" // it does not cover data, which any mutation from here on may read
 		}
 		d.AddSecrets(r.pass.env.Secrets) // also of cells that no resource sets
 	}
@@ -408,7 +409,7 @@ func (e entry) render() (object.Object, error) {
 
 // applyOptions returns how to apply the object.
 func (e entry) applyOptions(env Env) object.ApplyOptions {
-	options := object.ApplyOptions{Inputs: env.Inputs, Ownership: e.Ownership, Yield: e.Yield, Ignore: e.Ignore, ReplaceList: e.ReplaceList, Recreate: e.Recreate, GrowStorage: e.GrowStorage, DrainBeforeDelete: e.Drain != nil, Secrets: env.Secrets}
+	options := object.ApplyOptions{Inputs: env.Inputs, Revision: env.Revision, Ownership: e.Ownership, Yield: e.Yield, Ignore: e.Ignore, ReplaceList: e.ReplaceList, Recreate: e.Recreate, GrowStorage: e.GrowStorage, DrainBeforeDelete: e.Drain != nil, Secrets: env.Secrets}
 	options.WaitForClaims = kind.ClaimTemplates(e.key.GVK.GroupKind()) != nil && e.Ownership != object.Shared && slices.Contains(env.Owns, claimKind)
 	for _, s := range e.GenerateOnce {
 		options.GenerateOnce = append(options.GenerateOnce, object.Generator{Path: s.Path, Generate: func() (any, error) { return env.generateValue(s) }})

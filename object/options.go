@@ -33,6 +33,8 @@ type ApplyOptions struct {
 
 	Inputs string // versions of all that the object was rendered from, to find code that renders something else from the same inputs; empty if they are not known
 
+	Revision string // like Inputs, but without exception, so that the object need not be rendered again while it stays; empty for none
+
 	DrainBeforeDelete bool // the object carries a mark that it has to be drained before it is deleted
 	GrowStorage       bool // let claims grow as its claim templates do; see [resource.Managed.GrowStorage]
 	WaitForClaims     bool // add no pod whose former claim is still being deleted, as with GrowStorage

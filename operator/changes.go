@@ -233,6 +233,7 @@ func (r *reconciler) awaitStatusEvent(name types.NamespacedName, cached componen
 // revalidateAll enqueues every owner for a pass that renders and compares everything. An owner
 // that waits for a retry keeps waiting: it gets a pass as from a resync.
 func (r *reconciler) revalidateAll() {
+	r.epoch.Add(1)
 	r.mu.Lock()
 	names := slices.Collect(maps.Keys(r.owners))
 	for name, state := range r.owners {

@@ -12,6 +12,10 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/armature-go/armature/component"
+	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/kind"
+	"github.com/armature-go/armature/object"
+	"github.com/armature-go/armature/operator"
 	"github.com/armature-go/armature/resource"
 )
 
@@ -87,5 +91,33 @@ func TestIndependentCreationsOverlap(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The owners exist before the operator starts, so nearly all of them wait in its queue. Each is ready in
+// its second pass.
+func TestABusyControllerWritesOneStatus(t *testing.T) {
+	const owners = 44
+	f := setUp(t)
+	f.limits = operator.Limits{Concurrency: 1}
+	for i := range owners {
+		f.create(fmt.Sprint("thing-", i), "")
+	}
+	n := f.cluster.Count(t, f.name, func() {
+		f.run(configMaps, func(x *thing, _ *resource.Facts) ([]component.Component, error) {
+			slow := resource.Manage(f.configMap(x.Name)).Health(func(_ *corev1.ConfigMap, op object.Op) kind.State {
+				if op == object.OpCreated {
+					return kind.State{Reason: condition.Creating}
+				}
+				return kind.State{Reason: condition.Healthy}
+			})
+			return []component.Component{{Name: "files", Condition: "FilesReady", Resources: []component.Resource{slow}}}, nil
+		})
+		for i := range owners {
+			f.wait(fmt.Sprint("thing-", i), "Ready True Healthy")
+		}
+	})
+	if n.Writes != owners || n.StatusWrites <= owners || n.StatusWrites >= 2*owners {
+		t.Errorf("%d owners made %s; want one status write for the first ones, and two for the last", owners, n)
 	}
 }

@@ -239,11 +239,11 @@ func Run(ctx context.Context, opts Options, settings Settings) error {
 		return &NoClusterError{Host: cfg.Host, Cause: err}
 	}
 	for i, c := range op.Controllers {
-		s, err := newStarter(ctx, mgr, op, c, settings)
+		s, err := newStarter(ctx, mgr, op, c, informers, settings)
 		if err != nil {
 			return err
 		}
-		s.informers, s.limits, s.reconciler.traces = informers, opts.Controllers[i].limits, opts.Traces
+		s.limits, s.reconciler.traces = opts.Controllers[i].limits, opts.Traces
 		all = append(all, s)
 		if err := mgr.Add(s); err != nil {
 			return err
@@ -283,7 +283,8 @@ func configureInformers(o *cache.Options, op *spec.Operator, namespaces []string
 	if len(namespaces) > 0 {
 		o.NewInformer = shared.forbidden.newInformer
 	}
-	o.NewInformer = withSmallOwnerIndex(o.NewInformer)
+	shared.byOwner.scheme = op.Scheme
+	o.NewInformer = shared.byOwner.wrap(o.NewInformer)
 	return shared
 }
 
@@ -298,6 +299,7 @@ func restConfig(opts Options, settings Settings) (*rest.Config, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.UserAgent = opts.Name + "/" + version(opts)
 	cfg.Wrap(countRequests(opts.Name))
+	cfg.Wrap(skipDuplicateKeyCheck)
 	cfg.QPS = -1 // the API server limits by priority and fairness
 	return cfg, nil
 }
@@ -338,7 +340,7 @@ func newRESTMapper(cfg *rest.Config, httpClient *http.Client) (meta.RESTMapper, 
 type NoClusterError = connect.NoClusterError
 
 // newStarter prepares the start of a controller.
-func newStarter(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, settings Settings) (*starter, error) {
+func newStarter(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, shared *informers, settings Settings) (*starter, error) {
 	if err := checkOwnerKind(ctx, mgr, c.GVK); err != nil {
 		return nil, err
 	}
@@ -346,7 +348,7 @@ func newStarter(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *
 	if err != nil {
 		return nil, err
 	}
-	r, err := newReconciler(ctx, mgr, op, c, settings)
+	r, err := newReconciler(ctx, mgr, op, c, &shared.byOwner, settings)
 	if err != nil {
 		return nil, err
 	}
@@ -356,7 +358,7 @@ func newStarter(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *
 		return nil, err
 	}
 	s := &starter{
-		reconciler: r, mgr: mgr, operator: op, spec: c, mapping: mapping, scope: scopeOf(op.Name, settings), recheckNow: make(chan struct{}, 1), problems: []string{problemStarting},
+		reconciler: r, informers: shared, mgr: mgr, operator: op, spec: c, mapping: mapping, scope: scopeOf(op.Name, settings), recheckNow: make(chan struct{}, 1), problems: []string{problemStarting},
 		checkDefinition: func(gvk schema.GroupVersionKind) error {
 			return crds.CheckServed(discoveryClient, op.Name, op.CRDs, gvk)
 		},

@@ -8,6 +8,7 @@ import (
 	"hash/fnv"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -42,6 +43,7 @@ type pass struct {
 	env          component.Env // restricted to what the controller may use, and without an observer
 	reads        *factReads
 	components   []component.Component
+	startEpoch   uint64       // of the reconciler, before the pass read anything else
 	buildErr     error        // why there are no components
 	pausedBy     string       // empty unless the owner is paused
 	readAllFacts bool         // the watches of other facts can end
@@ -54,7 +56,7 @@ func (r *reconciler) newPass(name types.NamespacedName, cached component.Owner) 
 		return nil, fmt.Errorf("copying %T: its DeepCopyObject returns another type", cached)
 	}
 	owner.GetObjectKind().SetGroupVersionKind(r.spec.GVK)
-	p := &pass{reconciler: r, name: name, owner: owner, state: r.stateOf(name, owner), access: r.access.Load(), env: r.env}
+	p := &pass{reconciler: r, name: name, owner: owner, startEpoch: r.epoch.Load(), state: r.stateOf(name, owner), access: r.access.Load(), env: r.env}
 	p.original, _ = owner.DeepCopyObject().(component.Owner) // as above
 	p.env.Owns, p.env.Reads, p.env.Secrets = p.access.owns, slices.Concat(r.env.Reads, p.access.unserved), &p.state.secrets
 	p.reads = &factReads{watches: r.watches, owner: name, reads: map[watchTarget]bool{}, access: p.access, applier: r.applier}
@@ -120,6 +122,9 @@ func (p *pass) runComponents(ctx context.Context, run func(context.Context, comp
 	env := p.env
 	env.Observer, env.Pods, env.Owned = p.reads, podAccess{p}, p.reads.owned
 	env.Inputs = fmt.Sprint(p.owner.GetResourceVersion(), " ", p.state.statusWrittenAt.UnixNano(), " ", p.reads.digest) // the cache may not show our last write of the status yet
+	if !p.reads.incomplete {
+		env.Revision = env.Inputs + " " + strconv.FormatUint(p.startEpoch, 10)
+	}
 	res := run(ctx, env, p.owner, p.components)
 	p.readAllFacts = res.Err == nil
 	return res
@@ -168,6 +173,8 @@ type factReads struct {
 	reads   map[watchTarget]bool
 	owned   []object.Object // nil until the pass has listed some
 	digest  uint64          // hash over the versions of all facts
+
+	incomplete bool // the components depend on more than the digest covers
 }
 
 // Observe implements [component.Observer].
@@ -177,6 +184,7 @@ func (r *factReads) Observe(ctx context.Context, key object.Key) (object.Object,
 	}
 	r.reads[watchTarget{Key: key}] = true
 	found, err := r.watches.get(ctx, r.owner, key)
+	r.incomplete = r.incomplete || err != nil // components may go on without a shared object
 	if found != nil {
 		r.addToDigest(found)
 	}
@@ -207,6 +215,7 @@ func (r *factReads) List(ctx context.Context, q object.Query) ([]object.Object, 
 // ListOwned implements [build.OwnedLister]. The objects do not count as inputs of the pass, so that
 // the applier still notices components that render something else after each write.
 func (r *factReads) ListOwned(ctx context.Context, owner object.Object) ([]object.Object, error) {
+	r.incomplete = true
 	if missing := r.blocked.reason(owner.GetNamespace()); missing != "" {
 		return nil, errors.New(missing)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unique"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
@@ -42,6 +43,8 @@ type reconciler struct {
 	metrics  *metrics.Controller
 	traces   trace.TracerProvider // nil for none
 	changes  *changeCounter
+	order    *queueOrder
+	epoch    atomic.Uint64 // counts the requests to render everything again
 	access   atomic.Pointer[access]
 	recheck  func() // requests a new check of permissions; nil for none
 
@@ -54,6 +57,7 @@ type ownerState struct {
 	uid             types.UID
 	writtenStatus   *runtimeStatus // as the server returned it after the last write; nil once the cache shows it
 	awaitsStatus    bool           // the next pass may wait for the cache to show that write
+	statusPostponed bool           // the first status was not written by the pass that created the objects
 	sentStatus      *sentStatus    // nil until this process has applied a status
 	statusWrittenAt time.Time      // time of that write
 	lastInputs      passInputs     // inputs of the last pass if it changed nothing; else zero
@@ -61,10 +65,10 @@ type ownerState struct {
 	revalidateAt    time.Time      // when the owner gets a pass although nothing has changed
 	retryPending    bool           // the last pass asked for that time, for example after a refusal
 
-	lastNotes       map[string][]component.Note  // of the last pass, by component
-	lastTransitions map[string]transition        // last reported transition of each condition
-	lastStatusError string                       // last warning about a status that could not be written
-	exported        map[string]*metrics.Exported // exported metrics by component
+	lastNotes       map[string][]component.Note          // of the last pass, by component; nil until there are any
+	lastTransitions map[string]unique.Handle[transition] // last reported transition of each condition
+	lastStatusError string                               // last warning about a status that could not be written
+	exported        map[string]*metrics.Exported         // exported metrics by component
 
 	secrets        redact.Values // secrets to redact
 	driverCache    sync.Map
@@ -72,7 +76,7 @@ type ownerState struct {
 	throttledUntil time.Time
 }
 
-func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, settings Settings) (*reconciler, error) {
+func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, index *ownerIndex, settings Settings) (*reconciler, error) {
 	changes := &changeCounter{}
 	w, err := newWatches(ctx, mgr, changes)
 	if err != nil {
@@ -83,14 +87,14 @@ func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, 
 		return nil, err
 	}
 	r := &reconciler{
-		spec: c, client: mgr.GetClient(), live: mgr.GetAPIReader(), builder: op.Builder(c, mgr.GetRESTMapper()), watches: w, changes: changes,
+		spec: c, client: mgr.GetClient(), live: mgr.GetAPIReader(), builder: op.Builder(c, mgr.GetRESTMapper()), watches: w, changes: changes, order: newQueueOrder(systemTime),
 		recorder: mgr.GetEventRecorder(object.Name(maxEventController, op.Name)), metrics: metrics.For(op.Name, c.GVK.Kind), owners: map[types.NamespacedName]*ownerState{},
 		env: component.Env{Scheme: op.Scheme, Kinds: op.KindTable(), Owns: c.Owns, Reads: c.Reads, Now: systemTime},
 	}
 	if settings.Now != nil {
 		r.env.Now = settings.Now
 	}
-	r.applier = op.Applier(r.client, apply.Options{APIReader: r.live, Now: r.env.Now, Minor: minor, AdoptableKinds: settings.AdoptableKinds})
+	r.applier = op.Applier(r.client, apply.Options{APIReader: r.live, ListByOwner: index.list, Now: r.env.Now, Minor: minor, AdoptableKinds: settings.AdoptableKinds})
 	r.env.Applier, r.builder.Minor = r.applier, minor
 	r.setAccess(&access{owns: c.Owns})
 	return r, nil
@@ -104,6 +108,7 @@ func (r *reconciler) setAccess(a *access) bool {
 
 // enqueueAll enqueues every known owner for a full pass.
 func (r *reconciler) enqueueAll() {
+	r.epoch.Add(1)
 	r.mu.Lock()
 	names := slices.Collect(maps.Keys(r.owners))
 	r.mu.Unlock()
@@ -233,7 +238,7 @@ func (r *reconciler) stateOf(name types.NamespacedName, owner component.Owner) *
 		state = nil
 	}
 	if state == nil {
-		state = &ownerState{uid: owner.GetUID(), lastNotes: map[string][]component.Note{}, lastTransitions: map[string]transition{}, exported: map[string]*metrics.Exported{}}
+		state = &ownerState{uid: owner.GetUID(), lastTransitions: map[string]unique.Handle[transition]{}, exported: map[string]*metrics.Exported{}}
 		r.owners[name] = state
 	}
 	state.lastInputs, state.retryPending = passInputs{}, false

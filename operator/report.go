@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unique"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -41,7 +42,7 @@ func (p *pass) report(ctx context.Context, res component.Result) {
 			p.metrics.CountPanic(rep.Name)
 		}
 		if p.isRoutineTransition(rep.Condition, res.Ready) {
-			p.state.lastTransitions[rep.Condition.Type] = transition{rep.Condition.Status, rep.Condition.Reason}
+			p.state.lastTransitions[rep.Condition.Type] = transitionOf(rep.Condition)
 		} else {
 			p.reportTransition(rep.Condition)
 		}
@@ -60,7 +61,7 @@ func (p *pass) report(ctx context.Context, res component.Result) {
 		p.metrics.CountError("", res.Err)
 	}
 	for _, c := range p.ownStatus.Conditions {
-		p.state.lastTransitions[c.Type] = transition{c.Status, c.Reason}
+		p.state.lastTransitions[c.Type] = transitionOf(c)
 		p.metrics.SetCondition(p.original, c)
 	}
 	p.reportTransition(res.Ready)
@@ -168,8 +169,14 @@ func (p *pass) reportNotes(rep component.Report) {
 			related.APIVersion, related.Kind = n.Key.GVK.ToAPIVersionAndKind()
 			p.recordEvent(related, eventType, n.Reason, "Apply", n.String())
 		}
-		p.state.lastNotes[rep.Name] = append(p.state.lastNotes[rep.Name], n)
 	}
+	if len(rep.Notes) == 0 {
+		return
+	}
+	if p.state.lastNotes == nil {
+		p.state.lastNotes = map[string][]component.Note{}
+	}
+	p.state.lastNotes[rep.Name] = rep.Notes
 }
 
 func causeSuffix(cause string) string {
@@ -192,6 +199,11 @@ type transition struct {
 	reason string
 }
 
+// transitionOf returns a value that all owners share.
+func transitionOf(c metav1.Condition) unique.Handle[transition] {
+	return unique.Make(transition{c.Status, c.Reason})
+}
+
 // isRoutineTransition reports whether the condition of a component needs no event although it may have become
 // Healthy: it is so from the start, or the event of Ready says as much. The end of a failure is never routine.
 func (p *pass) isRoutineTransition(c, ready metav1.Condition) bool {
@@ -207,8 +219,8 @@ func (p *pass) isRoutineTransition(c, ready metav1.Condition) bool {
 // reportTransition emits an event when a condition becomes True or reports a failure. It does
 // so once, even if the status could not be written.
 func (p *pass) reportTransition(c metav1.Condition) {
-	old, _ := condition.Find(*p.original.Conditions(), c.Type)
-	now := transition{c.Status, c.Reason}
+	old, existed := condition.Find(*p.original.Conditions(), c.Type)
+	now := transitionOf(c)
 	last := p.state.lastTransitions[c.Type]
 	p.state.lastTransitions[c.Type] = now
 	if old.Status == c.Status && old.Reason == c.Reason || last == now {
@@ -218,6 +230,7 @@ func (p *pass) reportTransition(c metav1.Condition) {
 	switch {
 	case warningCategories[row.Category]:
 		p.recordEvent(nil, corev1.EventTypeWarning, c.Reason, c.Type, c.Type+": "+c.Message)
+	case !existed && p.state.statusPostponed: // nobody has seen another state
 	case c.Status == metav1.ConditionTrue && old.Status != c.Status:
 		p.recordEvent(nil, corev1.EventTypeNormal, c.Reason, c.Type, c.Type+": "+c.Message)
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/armature-go/armature/internal/metrics"
@@ -71,6 +72,27 @@ func (c *countingTransport) RoundTrip(req *http.Request) (*http.Response, error)
 		metrics.CountDeniedRequest(c.controller, r.verb, r.group, r.resource)
 	}
 	return res, err
+}
+
+// applyTransport saves the API server from parsing each apply a second time. All that it looks for then are
+// duplicate keys, which a tree cannot have; it refuses unknown fields in an apply in any case.
+type applyTransport struct{ next http.RoundTripper }
+
+func skipDuplicateKeyCheck(next http.RoundTripper) http.RoundTripper { return applyTransport{next} }
+
+// WrappedRoundTripper lets client-go find the wrapped transport.
+func (a applyTransport) WrappedRoundTripper() http.RoundTripper { return a.next }
+
+// RoundTrip implements [http.RoundTripper].
+func (a applyTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	_, inPass := req.Context().Value(requesterKey{}).(*requester)
+	if inPass && req.Header.Get("Content-Type") == string(types.ApplyPatchType) {
+		url := *req.URL
+		url.RawQuery += "&fieldValidation=" + metav1.FieldValidationIgnore // after the field manager
+		req = req.WithContext(req.Context())
+		req.URL = &url
+	}
+	return a.next.RoundTrip(req)
 }
 
 // missingPermissionText matches the refusals that a role can cure, in JSON and in protobuf: by the

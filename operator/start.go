@@ -370,6 +370,7 @@ func (s *starter) startWatches(ctx context.Context, found *access) error {
 func (s *starter) startController() (err error) {
 	var r reconcile.Reconciler = s.reconciler
 	options := s.limits.controllerOptions()
+	options.NewQueue = s.reconciler.order.newQueue
 	if s.sharded != nil {
 		r, options.NeedLeaderElection = s.sharded, new(false)
 	}
@@ -411,6 +412,7 @@ func (s *starter) readinessProblems() []string {
 // informers syncs the caches that the controllers of a process share.
 type informers struct {
 	forbidden forbiddenLists
+	byOwner   ownerIndex
 
 	mu      sync.Mutex
 	indexed map[schema.GroupVersionKind]bool
@@ -452,6 +454,7 @@ func (i *informers) remove(ctx context.Context, mgr manager.Manager, obj client.
 	defer i.mu.Unlock()
 	delete(i.indexed, kind)
 	i.forbidden.forget(kind)
+	i.byOwner.forget(kind)
 	return mgr.GetCache().RemoveInformer(context.WithoutCancel(ctx), obj)
 }
 

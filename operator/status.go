@@ -81,6 +81,9 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 	}
 	desired := p.desiredStatus(res, lastSent)
 	fields := reportedFields(res, lastSent)
+	if len(fields) == 0 && p.postponeFirstStatus(res) { // fields may record what a driver has done
+		return false, firstStatusDelay, nil
+	}
 	maps.Copy(fields, p.ownStatus.Fields)
 	maps.DeleteFunc(fields, func(_ string, value any) bool { return value == nil })
 	if wait := p.state.statusWrittenAt.Add(statusTextDelay).Sub(p.env.Now()); wait > 0 && wait <= statusTextDelay && onlyMessagesDiffer(p.original, desired) && equality.Semantic.DeepEqual(fields, lastSent.fields) {
@@ -91,6 +94,17 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 		return false, 0, nil
 	}
 	return p.applyStatus(ctx, desired, fields, digest)
+}
+
+// postponeFirstStatus reports whether the next pass writes the first status of the owner. That is so if the
+// controller is busy, and all that the status would say is that objects are being created.
+func (p *pass) postponeFirstStatus(res component.Result) bool {
+	_, hasStatus := condition.Find(*p.original.Conditions(), component.Ready)
+	if hasStatus || p.state.statusPostponed || res.Err != nil || res.Ready.Reason != string(condition.Creating) || !hasChanges(res) {
+		return false
+	}
+	p.state.statusPostponed = p.order.postponeIfBusy(p.name)
+	return p.state.statusPostponed
 }
 
 // applyStatus applies a status and remembers it. Its results are those of writeStatus.
@@ -135,12 +149,12 @@ func (p *pass) applyStatus(ctx context.Context, desired *runtimeStatus, fields m
 // sentStatus is what later passes need of a status that was applied.
 type sentStatus struct {
 	conditionTypes []string
-	fields         map[string]any // that components and the status function have reported
+	fields         map[string]any // that components and the status function have reported; nil for none
 	verified       fieldset.Hash  // of this status and of an owner that was found to have it; zero if none was
 }
 
 func newSentStatus(tree map[string]any) *sentStatus {
-	s := &sentStatus{fields: map[string]any{}}
+	s := &sentStatus{}
 	conditions, _ := tree["conditions"].([]any)
 	for _, item := range conditions {
 		c, _ := item.(map[string]any)
@@ -148,9 +162,13 @@ func newSentStatus(tree map[string]any) *sentStatus {
 		s.conditionTypes = append(s.conditionTypes, t)
 	}
 	for name, value := range tree {
-		if !slices.Contains(build.RuntimeFields, name) {
-			s.fields[name] = value
+		if slices.Contains(build.RuntimeFields, name) {
+			continue
 		}
+		if s.fields == nil {
+			s.fields = map[string]any{}
+		}
+		s.fields[name] = value
 	}
 	return s
 }
@@ -214,7 +232,7 @@ func (p *pass) expireCondition(c metav1.Condition) metav1.Condition {
 	}
 	c.Status, c.Reason, c.Message = metav1.ConditionFalse, string(condition.Unknown), "The latest change has not been reconciled; the condition Ready says why."
 	c.ObservedGeneration, c.LastTransitionTime = p.owner.GetGeneration(), metav1.NewTime(p.env.Now())
-	p.state.lastTransitions[c.Type] = transition{c.Status, c.Reason}
+	p.state.lastTransitions[c.Type] = transitionOf(c)
 	p.metrics.SetCondition(p.owner, c)
 	return c
 }

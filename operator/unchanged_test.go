@@ -25,6 +25,7 @@ import (
 	"github.com/armature-go/armature/apply"
 	"github.com/armature-go/armature/armaturetest"
 	"github.com/armature-go/armature/component"
+	"github.com/armature-go/armature/feature"
 	"github.com/armature-go/armature/internal/spec"
 	"github.com/armature-go/armature/object"
 	"github.com/armature-go/armature/resource"
@@ -63,7 +64,7 @@ func (l *fleetList) DeepCopyObject() runtime.Object {
 }
 
 // ships returns the twenty objects of a fleet.
-func ships(x *fleet, _ *resource.Facts) ([]component.Component, error) {
+func ships(x *fleet) []component.Component {
 	c := component.Component{Name: "ships", Condition: "ShipsReady"}
 	for i := range 5 {
 		common := metav1.ObjectMeta{Namespace: x.Namespace, Name: fmt.Sprintf("ship-%d", i)}
@@ -77,7 +78,7 @@ func ships(x *fleet, _ *resource.Facts) ([]component.Component, error) {
 			resource.Manage(&appsv1.StatefulSet{ObjectMeta: common, Spec: appsv1.StatefulSetSpec{Replicas: &replicas, Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: pod}}),
 		)
 	}
-	return []component.Component{c}, nil
+	return []component.Component{c}
 }
 
 // harness is a reconciler for one fleet, with the cache of a running manager and without a
@@ -85,8 +86,11 @@ func ships(x *fleet, _ *resource.Facts) ([]component.Component, error) {
 type harness struct {
 	*reconciler
 
-	req   ctrl.Request
-	built int // how often the components were built
+	req      ctrl.Request
+	built    int // how often the components were built
+	rendered int // how often their first object was
+	direct   client.Client
+	prepare  func(*resource.Facts) // nil for nothing
 }
 
 func newHarness(tb testing.TB) *harness {
@@ -110,15 +114,25 @@ func newHarness(tb testing.TB) *harness {
 	h := &harness{}
 	build := func(x *fleet, facts *resource.Facts) ([]component.Component, error) {
 		h.built++
-		return ships(x, facts)
+		if h.prepare != nil {
+			h.prepare(facts)
+		}
+		all := ships(x)
+		all[0].Resources[0].(*resource.Managed[*corev1.ConfigMap]).Mutate("count", feature.Always(), func(*corev1.ConfigMap) error {
+			h.rendered++
+			return nil
+		})
+		return all, nil
 	}
 	kinds := Kinds{Owns: []object.Object{&corev1.ConfigMap{}, &corev1.Service{}, &appsv1.Deployment{}, &appsv1.StatefulSet{}}}
 	c, err := For(build, kinds).spec(scheme)
 	must(err)
 	op, settings := &spec.Operator{Name: "fleet-" + ns, Scheme: scheme, Controllers: []*spec.Controller{c}}, Settings{Namespaces: []string{ns}}
-	mgr, err := ctrl.NewManager(cluster.Config(), managerOptions(op, settings))
+	options := managerOptions(op, settings)
+	shared := configureInformers(&options.Cache, op, settings.Namespaces)
+	mgr, err := ctrl.NewManager(cluster.Config(), options)
 	must(err)
-	h.reconciler, err = newReconciler(tb.Context(), mgr, op, c, settings)
+	h.reconciler, err = newReconciler(tb.Context(), mgr, op, c, &shared.byOwner, settings)
 	must(err)
 	for _, kind := range h.env.Owns {
 		like, err := object.NewForKind(scheme, kind)
@@ -138,7 +152,7 @@ func newHarness(tb testing.TB) *harness {
 	must(err)
 	owner := &fleet{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "fleet"}}
 	must(cl.Create(tb.Context(), owner))
-	h.req = ctrl.Request{NamespacedName: client.ObjectKeyFromObject(owner)}
+	h.req, h.direct = ctrl.Request{NamespacedName: client.ObjectKeyFromObject(owner)}, cl
 	return h
 }
 
@@ -213,6 +227,65 @@ func TestASettledOwnerIsLookedAtAgain(t *testing.T) {
 	late = revalidateAfter * 5 / 4
 	again(true)
 	again(false)
+}
+
+func TestAPassRendersOnlyWhatMayHaveChanged(t *testing.T) {
+	h := newHarness(t)
+	pass := func() (rendered bool) {
+		t.Helper()
+		h.changes.countChange(h.req.NamespacedName)
+		before := h.rendered
+		if _, err := h.Reconcile(t.Context(), h.req); err != nil {
+			t.Fatal(err)
+		}
+		return h.rendered > before
+	}
+	patch := func(obj client.Object, name, body string) {
+		t.Helper()
+		obj.SetNamespace(h.req.Namespace)
+		obj.SetName(name)
+		if err := h.direct.Patch(t.Context(), obj, client.RawPatch(types.MergePatchType, []byte(body))); err != nil {
+			t.Fatal(err)
+		}
+		written := obj.GetResourceVersion()
+		armaturetest.Eventually(t, time.Minute, func() string {
+			if err := h.client.Get(t.Context(), client.ObjectKeyFromObject(obj), obj); err != nil || obj.GetResourceVersion() != written {
+				return "the cache lags"
+			}
+			return ""
+		})
+	}
+	const note = `{"metadata":{"annotations":{"example.com/seen":"yes"}}}`
+	for _, tt := range []struct {
+		after  string
+		change func()
+		want   bool
+	}{
+		{"a field of somebody else", func() { patch(&corev1.ConfigMap{}, "ship-0", note) }, false},
+		{"drift", func() { patch(&corev1.ConfigMap{}, "ship-0", `{"data":{"name":"other"}}`) }, true},
+		{"a change of the owner", func() { patch(&fleet{}, h.req.Name, note) }, true},
+		{"a request to render everything", h.revalidateAll, true},
+		{"a look at the owned objects", func() { h.prepare = func(facts *resource.Facts) { facts.Owned() } }, true},
+	} {
+		armaturetest.Eventually(t, time.Minute, func() string {
+			if h.settle(t); pass() || !meta.IsStatusConditionTrue(h.conditions(t), component.Ready) {
+				return "before " + tt.after + ", passes still render"
+			}
+			return ""
+		})
+		if tt.change(); pass() != tt.want {
+			t.Errorf("after %s, rendering is %t", tt.after, !tt.want)
+		}
+	}
+}
+
+func (h *harness) conditions(t *testing.T) []metav1.Condition {
+	t.Helper()
+	owner := &fleet{}
+	if err := h.client.Get(t.Context(), h.req.NamespacedName, owner); err != nil {
+		t.Fatal(err)
+	}
+	return owner.Status.Conditions
 }
 
 // Events enqueue owners of the right kind and scope. An event that shows the same object again
