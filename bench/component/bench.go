@@ -22,6 +22,7 @@ type settings struct {
 	Full      int           `json:"fullPasses"`
 	Rest      int           `json:"passesAtRest"`
 	Creations int           `json:"creations"`
+	Repeats   int           `json:"repeats"`
 	Owners    sizes         `json:"owners"`
 	Table     string        `json:"table"`
 	Profiles  string        `json:"-"` // directory; empty for none

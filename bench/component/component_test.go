@@ -41,7 +41,7 @@ func TestSmallest(t *testing.T) {
 		flags string
 		rows  []string
 	}{
-		"component": {"-only independent,update -creations 1 -full 3 -rest 3", []string{"armature (independent) | first creation", "armature (independent) | at rest", "create-or-update (guarded) | one field changed"}},
+		"component": {"-only independent,update -creations 1 -repeats 1 -full 3 -rest 3", []string{"armature (independent) | first creation", "armature (independent) | at rest", "create-or-update (guarded) | one field changed"}},
 		"scale":     {"-owners 5,10", []string{"5", "10"}},
 		"flux":      {"-owners 5 -only flux,armature", []string{"fluxcd-ssa | 5", "armature | 5"}},
 	} {
@@ -144,7 +144,7 @@ func TestJudge(t *testing.T) {
 }
 
 func TestCommandLine(t *testing.T) {
-	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-owners 2,1", "-table none", "-only flux", "-full 0", "-creations 0", "-calm 1"} {
+	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-owners 2,1", "-table none", "-only flux", "-full 0", "-creations 0", "-repeats 0", "-calm 1"} {
 		if code := run(t.Context(), strings.Fields(args), nil, io.Discard, io.Discard); code != 2 {
 			t.Errorf("%s: exit code %d, want 2", args, code)
 		}

@@ -50,7 +50,8 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	n := &o.settings
 	flags.IntVar(&n.Full, "full", 100, "full passes over the owner of twenty objects")
 	flags.IntVar(&n.Rest, "rest", 30, "passes at rest over it")
-	flags.IntVar(&n.Creations, "creations", 3, "how often it is created, for a median")
+	flags.IntVar(&n.Creations, "creations", 5, "how often it is created, for a median")
+	flags.IntVar(&n.Repeats, "repeats", 9, "how often a field of it changes, and how often the operator restarts, for a median")
 	flags.Var(&n.Owners, "owners", "rising `numbers` of owners of four objects, with commas between; each table has its default")
 	flags.StringVar(&n.Table, "table", "component", "what to measure: component, fleet, scale or flux")
 	flags.StringVar(&n.Profiles, "profiles", "", "existing directory for a CPU and a heap profile of each phase")
@@ -67,7 +68,7 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		return o, err
 	}
 	t, known := tables[n.Table]
-	if !known || flags.NArg() > 0 || min(n.Full, n.Rest, n.Creations) < 1 {
+	if !known || flags.NArg() > 0 || min(n.Full, n.Rest, n.Creations, n.Repeats) < 1 {
 		err := errors.New("the table must be component, fleet, scale or flux, counts must be at least 1, and there are no arguments")
 		fmt.Fprintln(stderr, "bench-component:", err)
 		return o, err

@@ -17,8 +17,15 @@ import (
 	"github.com/armature-go/armature/object"
 )
 
-// one measures one owner of twenty objects. Each creation has a new process and namespace, and the row shows
-// the one of median duration.
+// median returns the row of median duration. A single one says little on a busy machine.
+func median(rows []row, duration func(row) time.Duration) row {
+	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(duration(a), duration(b)) })
+	return rows[len(rows)/2]
+}
+
+func timeInPasses(r row) time.Duration { return r.Time }
+
+// one measures one owner of twenty objects. Each creation has a new process and namespace.
 func (b *bench) one(ctx context.Context, c contender, out *outcome) error {
 	var o order
 	for i := range b.settings.Creations {
@@ -27,8 +34,7 @@ func (b *bench) one(ctx context.Context, c contender, out *outcome) error {
 			if err := s.createOne(ctx, out); err != nil || i < b.settings.Creations-1 {
 				return err
 			}
-			slices.SortFunc(out.Rows, func(a, b row) int { return cmp.Compare(a.Wall, b.Wall) })
-			out.Rows = []row{out.Rows[len(out.Rows)/2]}
+			out.Rows = []row{median(out.Rows, func(r row) time.Duration { return r.Wall })}
 			return s.changeOne(ctx, out)
 		})
 		if err != nil {
@@ -63,22 +69,32 @@ func (s *subject) changeOne(ctx context.Context, out *outcome) error {
 	if err != nil {
 		return err
 	}
-	before, err := s.versions(ctx, ns)
-	if err != nil {
-		return err
+	changes := make([]row, s.settings.Repeats)
+	for i := range changes {
+		if changes[i], err = s.changeField(ctx, fmt.Sprint("value-", i)); err != nil {
+			return err
+		}
 	}
-	field, err := s.phase(ctx, phaseField, s.settings.Calm, func() error {
-		if err := s.client.Patch(ctx, s.newOwner(0), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"value":"two"}}`))); err != nil {
+	out.Rows = append(out.Rows, full, median(changes, timeInPasses))
+	return nil
+}
+
+func (s *subject) changeField(ctx context.Context, value string) (row, error) {
+	before, err := s.versions(ctx, s.order.Namespace)
+	if err != nil {
+		return row{}, err
+	}
+	r, err := s.phase(ctx, phaseField, min(s.settings.Calm, time.Second), func() error {
+		if err := s.client.Patch(ctx, s.newOwner(0), client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"value":%q}}`, value))); err != nil {
 			return err
 		}
 		return s.awaitReady(ctx, 1)
 	})
 	if err != nil {
-		return err
+		return row{}, err
 	}
-	field.Changed, err = s.moved(ctx, ns, before)
-	out.Rows = append(out.Rows, full, field)
-	return err
+	r.Changed, err = s.moved(ctx, s.order.Namespace, before)
+	return r, err
 }
 
 // provoke makes the operator look at everything, one pass after another, by notes on its
@@ -110,16 +126,23 @@ func (s *subject) provoke(ctx context.Context, ns string) error {
 // resting is about an operator that starts where everything is as desired, and is shown
 // all of it again and again.
 func (b *bench) resting(ctx context.Context, o order, out *outcome) error {
-	o.Resync = time.Second // the least that informers do
-	return b.with(ctx, o, func(s *subject) error {
-		r, err := s.phase(ctx, phaseRestart, 0, func() error { return s.pass(ctx, 1) })
+	restarts := make([]row, b.settings.Repeats)
+	for i := range restarts {
+		err := b.with(ctx, o, func(s *subject) (err error) {
+			restarts[i], err = s.phase(ctx, phaseRestart, 200*time.Millisecond, func() error { return s.pass(ctx, 1) })
+			return err
+		})
 		if err != nil {
 			return err
 		}
-		if err := s.quiet(ctx, 3*time.Second, sent); err != nil { // whatever is behind in the queue
+	}
+	out.Rows = append(out.Rows, median(restarts, timeInPasses))
+	o.Resync = time.Second // the least that informers do
+	return b.with(ctx, o, func(s *subject) error {
+		r, err := s.phase(ctx, phaseRestart, 3*time.Second, func() error { return s.pass(ctx, 1) }) // and whatever is behind it in the queue
+		if err != nil {
 			return err
 		}
-		out.Rows = append(out.Rows, r)
 		before, err := b.versions(ctx, o.Namespace)
 		if err != nil {
 			return err

@@ -21,7 +21,7 @@ func (r report) text() measure.Text {
 	s := r.Settings
 	flags := "-owners " + s.Owners.String()
 	if tables[s.Table].sizes == nil {
-		flags = fmt.Sprintf("-creations %d -full %d -rest %d", s.Creations, s.Full, s.Rest)
+		flags = fmt.Sprintf("-creations %d -repeats %d -full %d -rest %d", s.Creations, s.Repeats, s.Full, s.Rest)
 	}
 	t := measure.Text{
 		Facts:  []string{r.Machine.Line(r.Date), fmt.Sprintf("make bench-%s FLAGS='%s'", s.Table, flags)},
