@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,8 +40,7 @@ type builder[T component.Owner, C Config] struct {
 	objectOverrides []*objectOverride
 	declared        map[object.Key]string // names of components, by object
 	built           []*Group[C]           // the role groups that could be built
-
-	affinities map[string]*corev1.Affinity // decoded, by their JSON: the groups of a role share most
+	affinities      affinities
 }
 
 // Components returns what should exist for a cluster, in the order of a pass: what the role groups
@@ -50,7 +48,7 @@ type builder[T component.Owner, C Config] struct {
 // fails alone.
 func (o *Operator[T, C]) Components(owner T, facts *resource.Facts) ([]component.Component, error) {
 	b := &builder[T, C]{inventory: o.newInventory(owner, facts.Owned()), facts: facts, security: o.securityFor(owner, facts), declared: map[object.Key]string{}}
-	b.affinities = map[string]*corev1.Affinity{}
+	b.affinities = affinities{}
 	err := b.declare()
 	if owner.GetDeletionTimestamp() != nil {
 		return b.buildShutdown(err), nil
@@ -99,7 +97,7 @@ func (b *builder[T, C]) declare() (err error) {
 	}
 	b.inherited = b.inheritedLabels()
 	b.objectOverrides, err = parseObjectOverrides(b.spec.ObjectOverrides)
-	return errors.Join(err, b.catalog.Validate())
+	return errors.Join(err, b.catalog.validate(b.affinities))
 }
 
 // checkRoleNames returns a component that fails if the spec has an unknown role, or a role group

@@ -113,13 +113,15 @@ type Derived struct {
 }
 
 // Validate returns all mistakes in the declarations. A pass calls it, and so can a product's tests.
-func (c Catalog[C]) Validate() error {
+func (c Catalog[C]) Validate() error { return c.validate(affinities{}) }
+
+func (c Catalog[C]) validate(known affinities) error {
 	var errs []error
 	if len(c.Roles) == 0 {
 		errs = append(errs, errors.New("the product declares no role"))
 	}
 	for i, r := range c.Roles {
-		problems := r.findProblems()
+		problems := r.findProblems(known)
 		if c.findRole(r.Name) != &c.Roles[i] {
 			problems = append(problems, "it is declared twice")
 		}
@@ -143,7 +145,7 @@ func (c Catalog[C]) findRole(name string) *Role[C] {
 	return nil
 }
 
-func (r *Role[C]) findProblems() []string {
+func (r *Role[C]) findProblems(known affinities) []string {
 	var problems []string
 	require := func(ok bool, problem string) {
 		if !ok {
@@ -169,7 +171,7 @@ func (r *Role[C]) findProblems() []string {
 		problems = append(problems, err.Error())
 	}
 	if r.Defaults != nil {
-		if _, err := decodeAffinity(defaultsLayer, (*r.Defaults).Common().Affinity); err != nil {
+		if _, err := known.decode(defaultsLayer, (*r.Defaults).Common().Affinity); err != nil {
 			problems = append(problems, err.Error())
 		}
 	}

@@ -63,13 +63,9 @@ func (g *groupBuilder[T, C]) foldAffinity(layers []merge.TypedLayer[C]) error {
 	from, dropped := "", map[string]string{} // messages by member
 	for _, l := range layers {
 		raw := (*l.Value).Common().Affinity
-		affinity, known := g.affinities[string(rawJSON(raw))]
-		if !known {
-			var err error
-			if affinity, err = decodeAffinity(l.Name, raw); err != nil {
-				return err
-			}
-			g.affinities[string(rawJSON(raw))] = affinity
+		affinity, err := g.affinities.decode(l.Name, raw)
+		if err != nil {
+			return err
 		}
 		if slices.Contains(l.Reset, "affinity") || rawJSON(raw) != nil && affinity == nil {
 			g.affinity = nil
@@ -90,6 +86,20 @@ func (g *groupBuilder[T, C]) foldAffinity(layers []merge.TypedLayer[C]) error {
 		g.warnings["AffinityOverridden"] = strings.Join(slices.Sorted(maps.Values(dropped)), ", ") + "; repeat what you want to keep, or add affinity to config.reset"
 	}
 	return nil
+}
+
+// affinities are those that a pass has decoded, by their JSON: the groups of a role share most.
+type affinities map[string]*corev1.Affinity
+
+func (known affinities) decode(layer string, raw *runtime.RawExtension) (*corev1.Affinity, error) {
+	if affinity, ok := known[string(rawJSON(raw))]; ok {
+		return affinity, nil
+	}
+	affinity, err := decodeAffinity(layer, raw)
+	if err == nil {
+		known[string(rawJSON(raw))] = affinity
+	}
+	return affinity, err
 }
 
 // decodeAffinity decodes strictly, since the CRD has no schema for it. It returns nil for an empty one.
@@ -114,8 +124,13 @@ func affinityMembers(a *corev1.Affinity) []string {
 	if a == nil {
 		return nil
 	}
-	sizes := map[string]int{"nodeAffinity": a.NodeAffinity.Size(), "podAffinity": a.PodAffinity.Size(), "podAntiAffinity": a.PodAntiAffinity.Size()}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(member string) bool { return sizes[member] == 0 })
+	var members []string
+	for i, size := range [...]int{a.NodeAffinity.Size(), a.PodAffinity.Size(), a.PodAntiAffinity.Size()} {
+		if size > 0 {
+			members = append(members, [...]string{"nodeAffinity", "podAffinity", "podAntiAffinity"}[i])
+		}
+	}
+	return members
 }
 
 // findConfigField returns a field of config in the highest layer that sets something at or below it.

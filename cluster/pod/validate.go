@@ -206,7 +206,16 @@ func (v *validator) checkPodAffinity(a corev1.PodAffinity, at ...string) {
 	}
 	for _, term := range terms {
 		v.require(valid.QualifiedName(term.TopologyKey), "a term has no valid topologyKey; set it to a node label such as "+corev1.LabelHostname, at...)
-		_, err := metav1.LabelSelectorAsSelector(term.LabelSelector) // its text depends on the order of a map
-		v.require(err == nil, "a labelSelector is not valid; check its keys, operators and values", at...)
+		v.require(isValidSelector(ptr.Deref(term.LabelSelector, metav1.LabelSelector{})), "a labelSelector is not valid; check its keys, operators and values", at...)
 	}
+}
+
+func isValidSelector(selector metav1.LabelSelector) bool {
+	for key, value := range selector.MatchLabels {
+		if !valid.QualifiedName(key) || !valid.LabelValue(value) {
+			return false
+		}
+	}
+	_, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchExpressions: selector.MatchExpressions})
+	return err == nil
 }
