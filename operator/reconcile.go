@@ -78,10 +78,7 @@ type ownerState struct {
 
 func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, c *spec.Controller, index *ownerIndex, settings Settings) (*reconciler, error) {
 	changes := &changeCounter{}
-	w, err := newWatches(ctx, mgr, changes)
-	if err != nil {
-		return nil, err
-	}
+	w := newWatches(ctx, mgr, changes)
 	minor, err := connect.ServerMinor(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
 		return nil, err

@@ -84,17 +84,11 @@ type targetWatch struct {
 	owners map[types.NamespacedName]bool
 }
 
-func newWatches(ctx context.Context, mgr manager.Manager, changes *changeCounter) (*factWatches, error) {
-	cfg := rest.CopyConfig(mgr.GetConfig())
-	cfg.DisableCompression = true // each open stream would keep a decompression window, most of its memory
-	client, err := rest.HTTPClientFor(cfg)
-	if err != nil {
-		return nil, err
-	}
+func newWatches(ctx context.Context, mgr manager.Manager, changes *changeCounter) *factWatches {
 	return &factWatches{
-		ctx: ctx, cfg: cfg, http: client, mapper: mgr.GetRESTMapper(), scheme: mgr.GetScheme(), targets: map[watchTarget]*targetWatch{}, changes: changes,
+		ctx: ctx, cfg: mgr.GetConfig(), http: mgr.GetHTTPClient(), mapper: mgr.GetRESTMapper(), scheme: mgr.GetScheme(), targets: map[watchTarget]*targetWatch{}, changes: changes,
 		byOwner: map[types.NamespacedName][]watchTarget{},
-	}, nil
+	}
 }
 
 // source gets hold of the controller's queue.
