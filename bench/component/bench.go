@@ -71,7 +71,21 @@ type bench struct {
 	settings settings
 	audit    *measure.AuditLog
 	client   client.WithWatch
+	turn     turns
 	log      io.Writer
+}
+
+// turns lets the planes of a table measure in turns. The speed of a shared machine changes within a minute,
+// so that contenders which ran one after another could not be compared.
+type turns chan struct{}
+
+func (t turns) take() { t <- struct{}{} }
+func (t turns) end()  { <-t }
+
+// yield lets each other plane have a turn.
+func (t turns) yield() {
+	t.end()
+	t.take()
 }
 
 // The phases over one owner, and that of many.
@@ -222,6 +236,7 @@ func (b *bench) with(ctx context.Context, o order, do func(*subject) error) erro
 	if err := b.client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.Namespace}}); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
+	b.turn.yield()
 	s, err := b.start(ctx, o)
 	if err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -118,18 +119,25 @@ var errNoServer = errors.New("there is no plane")
 // compare runs the contenders and tells the results.
 func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 	r := report{Date: time.Now().UTC(), Settings: o.settings}
-	for _, slugs := range tables[o.settings.Table].planes {
+	planes := tables[o.settings.Table].planes
+	parts, errs, turn := slices.Repeat([]report{r}, len(planes)), make([]error, len(planes)), make(turns, 1)
+	var all sync.WaitGroup
+	for i, slugs := range planes {
 		slugs = slices.DeleteFunc(slices.Clone(slugs), func(slug string) bool { return o.only != nil && !slices.Contains(o.only, slug) })
 		if len(slugs) == 0 {
 			continue
 		}
-		p, err := measure.StartPlane(o.plane, stderr)
-		if err != nil {
-			return fmt.Errorf("%w: %w", errNoServer, err)
-		}
-		if err := errors.Join(runContenders(ctx, p, slugs, &r, stderr), p.Stop()); err != nil {
-			return err
-		}
+		turn.take() // for the goroutine
+		all.Go(func() {
+			defer turn.end()
+			errs[i] = runOnPlane(ctx, o.plane, slugs, turn, &parts[i], stderr)
+		})
+	}
+	if all.Wait(); cmp.Or(errs...) != nil {
+		return cmp.Or(errs...)
+	}
+	for _, part := range parts {
+		r.Machine, r.Contenders, r.Wrong = cmp.Or(r.Machine, part.Machine), append(r.Contenders, part.Contenders...), append(r.Wrong, part.Wrong...)
 	}
 	if err := r.text().Print(stdout); err != nil {
 		return err
@@ -146,8 +154,13 @@ func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 	return nil
 }
 
-// runContenders runs contenders on one plane, and adds their outcomes to the report.
-func runContenders(ctx context.Context, p *measure.Plane, slugs []string, r *report, stderr io.Writer) error {
+// runOnPlane runs contenders on one fresh plane, and adds their outcomes to the report.
+func runOnPlane(ctx context.Context, program string, slugs []string, turn turns, r *report, stderr io.Writer) (err error) {
+	p, err := measure.StartPlane(program, stderr)
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNoServer, err)
+	}
+	defer func() { err = errors.Join(err, p.Stop()) }()
 	cfg, err := measure.Load(p.Kubeconfig, "bench-party")
 	if err != nil {
 		return err
@@ -175,7 +188,7 @@ func runContenders(ctx context.Context, p *measure.Plane, slugs []string, r *rep
 	if err != nil {
 		return err
 	}
-	b := &bench{plane: p, settings: r.Settings, audit: audit, client: c, log: stderr}
+	b := &bench{plane: p, settings: r.Settings, audit: audit, client: c, turn: turn, log: stderr}
 	r.Machine = measure.ThisMachine(kubernetes.GitVersion)
 	for _, slug := range slugs {
 		e, _ := find(slug)

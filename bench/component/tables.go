@@ -21,7 +21,7 @@ type table struct {
 
 var tables = map[string]table{
 	"component": {planes: [][]string{{"armature"}, {"independent"}, {"update"}}, workers: 4, measure: (*bench).one, format: report.phases},
-	"fleet":     {planes: [][]string{{"armature"}, {"update"}}, sizes: []int{500, 1000}, workers: 4, measure: (*bench).fleet, format: report.fleet},
+	"fleet":     {planes: [][]string{{"armature"}, {"update"}}, sizes: []int{500, 1000, 1500, 2000}, workers: 4, measure: (*bench).fleet, format: report.fleet},
 	"scale":     {planes: [][]string{{"armature"}}, sizes: []int{500, 1000, 2500, 5000, 10000}, workers: 4, measure: (*bench).scale, format: report.scale},
 	// Armature comes last, when the plane is fullest.
 	"flux": {planes: [][]string{{"flux", "flux-nowait", "armature"}}, sizes: []int{1000}, workers: 20, measure: (*bench).fleet, format: report.fleet},
