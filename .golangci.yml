@@ -3,7 +3,6 @@
 # Run it with: make lint
 version: "2"
 run:
-  timeout: 20m # the first run over the plane reads two thousand packages: two minutes on two cores
   allow-serial-runners: true # wait for another run instead of failing
 linters:
   default: none

@@ -9,10 +9,10 @@ MODULES  := $(patsubst %/,%,$(dir $(wildcard go.mod */go.mod */*/go.mod)))
 AGAIN    := $(MAKE)
 PROGRAMS := cmd/armature operators/cmd/terdut-operator operators/cmd/terdut-server operators/cmd/trino-operator operators/cmd/webapp-operator operators/cmd/zookeeper-operator plane
 
-# The plane is two thousand packages. Whoever compiles it with the settings of
-# plane/build finds them in Go's cache; any other setting compiles them again.
-PLANE_ENV   := CGO_ENABLED=0
-PLANE_FLAGS := -trimpath -gcflags=all=-dwarf=false
+# Go compiles a package once for each set of flags. These are those of plane/build, so that programs, tests and the
+# linter find Kubernetes' libraries compiled, and with -trimpath so does another clone. The linter vets.
+export CGO_ENABLED := 0
+export GOFLAGS     := $(sort $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -vet=off)
 
 .PHONY: help
 help: ## this list
@@ -88,11 +88,11 @@ demo-terdut: plane $(ALERTMANAGER) ## an on-call server, from its chart to an in
 
 FUZZED := compose/parameter/FuzzSubstitute compose/internal/acceptance/FuzzBuild schema/FuzzDocuments schema/FuzzJSON schema/FuzzDecode schema/crd/FuzzLoad schema/crd/FuzzCheck cluster/configfile/FuzzParse cluster/configfile/FuzzOverride cluster/FuzzSpec merge/FuzzPatch merge/FuzzReset external/FuzzServerText operators/terdut/server/rest/FuzzParseAlerts operators/terdut/server/rest/FuzzDecode
 FUZZED += cluster/connection/FuzzJDBCURL cluster/sidecar/FuzzAggregator
-FUZZED += cmd/armature/scaffold/FuzzNames
+FUZZED += cmd/armature/scaffold/FuzzNames internal/fieldset/FuzzParse
 
 # Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
 # share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
-fuzz = go test -c -vet=off -ldflags=-s -o bin/fuzz/$(1).test ./$(1) && cd $(1) && \
+fuzz = go test -c -ldflags=-s -o bin/fuzz/$(1).test ./$(1) && cd $(1) && \
   for target in $(notdir $(filter $(1)/Fuzz%,$(FUZZED))); do go tool test2json -p github.com/armature-go/armature/$(1) \
   $(CURDIR)/bin/fuzz/$(1).test -test.v=test2json -test.run=NONE -test.fuzz=^$$target$$ -test.fuzztime=1000x -test.parallel=1 \
   -test.fuzzcachedir=$(CURDIR)/bin/fuzz/$(1) || exit; done
@@ -110,10 +110,10 @@ CONTAINERS := $(wildcard ./cluster/acceptance/volumes ./operators/zookeeper ./op
 PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS)),$(shell go list ./...)))
 
 # A job tests one package at a time. Three keep two cores busy while one waits; more would starve
-# tests that have deadlines. The linter has vetted everything.
+# tests that have deadlines.
 JOBS ?= 3
 SHORT := -short
-TEST_FLAGS = $(SHORT) -vet=off -count=1 -p=1 -timeout=20m -json
+TEST_FLAGS = $(SHORT) -count=1 -p=1 -timeout=20m -json
 
 # Compilers, linkers, API servers and tests all spend less time collecting garbage.
 TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
@@ -121,15 +121,21 @@ TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
 .PHONY: test
 test: build bin/testsum ## every test of every module
 	$(TEST_ENV) bin/testsum -skips testskips.txt -slowest 20 -jobs $(JOBS) \
-	  -alone '$(PLANE_ENV) go test -C plane $(PLANE_FLAGS) -vet=off -count=1 -timeout=20m -json ./...' \
+	  -alone 'go test -C plane -count=1 -timeout=20m -json ./...' \
 	  $(foreach package,$(CONTAINERS),-alone 'go test $(TEST_FLAGS) $(package)') \
-	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
+	  'CGO_ENABLED=1 go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
 	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(PLAIN)' \
 	  'go test -C tools $(TEST_FLAGS) ./...' \
 	  $(foreach package,$(SLOW),'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(package)') \
 	  'go test -C kind/crdtest $(TEST_FLAGS) ./...' \
 	  'go test -C bench $(TEST_FLAGS) ./...' \
 	  $(foreach package,$(sort $(dir $(FUZZED))),'$(call fuzz,$(package:/=))')
+
+# What make test would otherwise compile while tests wait for it.
+.PHONY: compile-tests
+compile-tests:
+	CGO_ENABLED=1 go list -race -export -test -deps $(RACED) >/dev/null
+	for m in . bench kind/crdtest tools; do go list -C $$m -export -test -deps ./... >/dev/null; done
 
 .PHONY: test-long
 test-long: ## the same tests with all their generated cases
@@ -140,7 +146,7 @@ PARALLEL ?= 6
 
 .PHONY: race
 race: build bin/testsum ## all tests of the library under the race detector
-	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt 'go test -race -count=1 -p=1 -parallel=$(PARALLEL) -timeout=30m -json ./...'
+	ARMATURE_PLANE=$(CURDIR)/bin/plane bin/testsum -skips testskips.txt 'CGO_ENABLED=1 go test -race -count=1 -p=1 -parallel=$(PARALLEL) -timeout=30m -json ./...'
 
 .PHONY: outside
 outside: plane ## follow the first guide without a checkout, and the guide from kubebuilder
@@ -164,13 +170,17 @@ format: bin/golangci-lint ## is everything formatted? (make fmt does it)
 fmt: bin/golangci-lint ## format everything
 	bin/golangci-lint fmt
 
+# These analyze all that a package imports. The main package of plane imports Kubernetes' programs, and only starts them.
+DEEP_LINTERS := govet,staticcheck,exhaustive,modernize,bodyclose,nilerr,nilnesserr,unparam,unused,fatcontext
+
 .PHONY: lint
 lint: bin/golangci-lint ## .golangci.yml over every module
 	bin/golangci-lint run ./...
 	cd tools && ../bin/golangci-lint run ./...
 	cd bench && ../bin/golangci-lint run ./...
 	cd kind/crdtest && ../../bin/golangci-lint run ./...
-	cd plane && $(PLANE_ENV) GOFLAGS='$(shell go env GOFLAGS) $(PLANE_FLAGS)' ../bin/golangci-lint run ./...
+	cd plane && ../bin/golangci-lint run $$(go list -f '{{.Dir}}' ./*/...)
+	cd plane && ../bin/golangci-lint run --disable $(DEEP_LINTERS) .
 
 .PHONY: arch
 arch: ## the rules of the repository: arch_test.go, policy_test.go, writer_test.go
@@ -251,7 +261,7 @@ bench-external: plane ## how many requests 200 teams of the terdut operator take
 .PHONY: bench-containers
 bench-containers: plane ## how long real pods take to be ready, and what plane needs for each; needs root
 	mkdir -p bench/out
-	$(PLANE_ENV) go test -C plane $(PLANE_FLAGS) -vet=off ./acceptance -run NONE -bench Containers -benchtime 1x -json >bench/out/containers.json
+	go test -C plane ./acceptance -run NONE -bench Containers -benchtime 1x -json >bench/out/containers.json
 	@grep -oE '[0-9.]+ (ms|kB)/[a-z0-9-]+' bench/out/containers.json
 
 # kustomize is what people wait for today; it is built from the module proxy.

@@ -159,3 +159,21 @@ require (
 		t.Errorf("the first good release is refused: %q", problems)
 	}
 }
+
+// With another version of one library, Go compiles all that imports it a second time.
+func TestPlaneAndLibraryShareVersions(t *testing.T) {
+	versions := map[string]string{}
+	for _, file := range []string{"plane/deps.txt", "cmd/armature/deps.txt"} {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(text)) {
+			module, version, _ := strings.Cut(strings.TrimSpace(line), " ")
+			if other, ok := versions[module]; ok && other != version && module != "github.com/cyphar/filepath-securejoin" { // only Helm's loader imports it
+				t.Errorf("plane has %s %s, and the library %s; raise the lower one, and run make deps", module, other, version)
+			}
+			versions[module] = version
+		}
+	}
+}

@@ -34,10 +34,17 @@ func Build(tb testing.TB, root string, packages map[string]string) (programs str
 		run(tb, `git -C "$0" archive "$1" | tar -x -C "$2"`, root, commit, dir)
 	}), tb.TempDir()
 	for module, program := range packages {
-		run(tb, `cd "$0" && GOWORK=off go build -buildvcs=false -ldflags="-s -w" -o "$1/" "$2"`, filepath.Join(source, module), programs, program)
+		run(tb, buildScript, filepath.Join(source, module), programs, program, root, tb.TempDir())
 	}
 	return programs, true
 }
+
+// buildScript builds package $2 of the module in $0 into $1, with its go.mod in $4. It takes the libraries of
+// Kubernetes in the release's versions, and all others in those of checkout $3: then Go has most compiled.
+const buildScript = `set -e
+awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "replace", $1, "=>", $1, $2 }' "$3/go.mod" | cat "$0/go.mod" - >"$4/go.mod"
+cat "$0/go.sum" "$3/go.sum" >"$4/go.sum"
+GOWORK=off go build -C "$0" -modfile "$4/go.mod" -mod=mod -buildvcs=false -ldflags="-s -w" -o "$1/" "$2"`
 
 // CacheSource returns a directory in the user's cache, which write fills unless an earlier test has.
 // The name must change with the content. Go's build cache goes by path, so it would compile sources

@@ -120,7 +120,7 @@ tool github.com/cloudnative-pg/cloudnative-pg/admission
 
 // The library's versions. With any other, Go compiles and lints Kubernetes' libraries a second time.
 replace (
-	cel.dev/expr => cel.dev/expr v0.25.1
+	cel.dev/expr => cel.dev/expr v0.25.2
 	github.com/fxamacker/cbor/v2 => github.com/fxamacker/cbor/v2 v2.9.2
 	github.com/go-logr/logr => github.com/go-logr/logr v1.4.3
 	github.com/google/cel-go => github.com/google/cel-go v0.29.2

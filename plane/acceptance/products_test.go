@@ -78,7 +78,7 @@ func TestZooKeeperSurvivesARollingRestart(t *testing.T) {
 func TestContainersDemo(t *testing.T) {
 	requireContainers(t)
 	demo := exec.Command("../demo/containers.sh")
-	demo.Env = append(os.Environ(), "ARMATURE_PLANE="+binary(t), "CGO_ENABLED=", "GOFLAGS=-buildvcs=false") // as make build compiles the operator
+	demo.Env = append(os.Environ(), "ARMATURE_PLANE="+binary(t))
 	t.Parallel()
 	out, err := demo.CombinedOutput()
 	if err != nil {

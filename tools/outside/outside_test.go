@@ -90,27 +90,13 @@ func newPlace(t *testing.T, env ...string) place {
 	p := place{dir: t.TempDir()}
 	p.env = append(os.Environ(),
 		"GOBIN="+p.dir+"/bin", "PATH="+p.dir+"/bin:"+os.Getenv("PATH"), "XDG_DATA_HOME="+p.dir+"/data", "XDG_CACHE_HOME="+p.dir+"/cache",
-		"GOCACHE="+goEnv(t, "GOCACHE"), "GOMODCACHE="+goEnv(t, "GOMODCACHE"), "GOWORK=off", "KUBECONFIG=", "GOFLAGS=-modcacherw -ldflags=-s", "VET="+selectVet(t, p.dir))
+		"GOCACHE="+goEnv(t, "GOCACHE"), "GOMODCACHE="+goEnv(t, "GOMODCACHE"), "GOWORK=off", "KUBECONFIG=", "GOFLAGS=-modcacherw -ldflags=-s", "CGO_ENABLED=", "VETTED=./...")
+	if testing.Short() { // a reader's flags compile Kubernetes' libraries once more, and go vet analyzes them all
+		p.env = append(p.env, "GOFLAGS=-modcacherw -ldflags=-s -vet=off -trimpath -gcflags=all=-dwarf=false", "CGO_ENABLED=0", "VETTED=errors")
+	}
 	p.env = append(p.env, env...)
 	t.Cleanup(func() { forget(t, goEnv(t, "GOMODCACHE")) })
 	return p
-}
-
-// selectVet returns the armature-vet that checks the guide's operator. The installed one differs with
-// every commit, so go vet analyzes all of Kubernetes' libraries again. With -short it is built
-// without version and paths, so that Go finds these results in its cache.
-func selectVet(t *testing.T, dir string) string {
-	t.Helper()
-	if !testing.Short() {
-		return filepath.Join(dir, "bin", "armature-vet")
-	}
-	program := filepath.Join(dir, "armature-vet")
-	build := exec.Command("go", "build", "-C", root, "-trimpath", "-gcflags=all=-dwarf=false", "-buildvcs=false", "-ldflags=-s", "-o", program, "./cmd/armature/armature-vet")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // the standard library is compiled like this for the plane
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return program
 }
 
 // forget removes our modules from the module cache: nobody else has these versions.
@@ -194,8 +180,7 @@ const requiresInstalledVersion = `
 const programs = `
 go install ` + armature + `/cmd/armature/kubectl-armature@latest ` + armature + `/cmd/armature/armature-vet@latest || exit
 kubectl-armature version || exit
-go vet -vettool=$(which armature-vet) errors || exit
-go vet -vettool="$VET" ./... || exit
+go vet -vettool=$(which armature-vet) "$VETTED" || exit
 cat >cluster.yaml <<'END'
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster

@@ -95,6 +95,20 @@ func compare(root, commit string, log io.Writer) ([]string, error) {
 	return broken, nil
 }
 
+// checkoutScript puts commit $1 of checkout $0 into directory $2. Its modules get today's versions of all
+// libraries but those of Kubernetes, so that Go finds them compiled.
+const checkoutScript = `mkdir -p "$2.part"; git -C "$0" archive -o "$2.tar" "$1"; tar -x -f "$2.tar" -C "$2.part"; rm "$2.tar"
+for m in $3; do
+	[ -f "$2.part/$m/go.sum" ] || continue
+	awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "replace", $1, "=>", $1, $2 }' "$0/go.mod" >>"$2.part/$m/go.mod"
+	cat "$0/go.sum" >>"$2.part/$m/go.sum"
+	GOWORK=off go list -C "$2.part/$m" -mod=mod -deps ./... >/dev/null
+done
+mv "$2.part" "$2"`
+
+// modules have been one library.
+var modules = []string{".", "api", "kinds", "operators"}
+
 // checkout puts the files of a commit into bin, always at the same place, so that Go finds compiled what
 // it has compiled before.
 func checkout(root, commit string, log io.Writer) (string, error) {
@@ -106,15 +120,15 @@ func checkout(root, commit string, log io.Writer) (string, error) {
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
-	cmd := exec.Command("sh", "-ec", `mkdir -p "$2.part"; git -C "$0" archive -o "$2.tar" "$1"; tar -x -f "$2.tar" -C "$2.part"; rm "$2.tar"; mv "$2.part" "$2"`, root, commit, dir)
+	cmd := exec.Command("sh", "-ec", checkoutScript, root, commit, dir, strings.Join(modules, " "))
 	cmd.Stderr = log
 	return dir, cmd.Run()
 }
 
-// load reads the packages that others can import, of all modules that have been one library.
+// load reads the packages that others can import, of all modules.
 func load(root string) (*apidiff.Module, error) {
 	m := &apidiff.Module{Path: library}
-	for _, dir := range []string{".", "api", "kinds", "operators"} {
+	for _, dir := range modules {
 		if _, err := os.Stat(filepath.Join(root, dir, "go.mod")); err != nil {
 			continue // it is part of the one above
 		}

@@ -28,7 +28,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	slowest := flags.Int("slowest", 0, "list as many of the slowest tests")
 	jobs := flags.Int("jobs", 1, "run as many commands at once")
 	var alone []string
-	flags.Func("alone", "a `command` to run after the others, with nothing beside it; can be repeated", func(line string) error {
+	flags.Func("alone", "a `command` to run before the others, with nothing beside it; can be repeated", func(line string) error {
 		alone = append(alone, line)
 		return nil
 	})
@@ -49,8 +49,8 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	if flags.NArg()+len(alone) == 0 {
 		s.read(stdin)
 	}
-	s.runCommands(ctx, flags.Args(), *jobs, stderr)
 	s.runCommands(ctx, alone, 1, stderr)
+	s.runCommands(ctx, flags.Args(), *jobs, stderr)
 	s.printSlowest(*slowest)
 	return s.close()
 }

@@ -89,7 +89,7 @@ func TestJobsOverlapUnlessAlone(t *testing.T) {
 	run(t.Context(), []string{
 		"-jobs=4", "-alone", "echo c >>log; sleep 0.1; echo c >>log", "-alone", "echo d >>log", "me=a; " + meet, "me=b; " + meet,
 	}, nil, &out, &out)
-	if log, err := os.ReadFile("log"); string(log) != "met\nmet\nc\nc\nd\n" {
+	if log, err := os.ReadFile("log"); string(log) != "c\nc\nd\nmet\nmet\n" {
 		t.Errorf("the commands wrote %q, %v\n%s", log, err, &out)
 	}
 }

@@ -41,11 +41,13 @@ func (l library) describe() string {
 	return "This armature has no published version, so go.mod replaces Armature with\n" + l.Dir + ". Docker and CI need a published one; see README.md."
 }
 
+var executable = os.Executable // tests replace it
+
 // findCheckout returns the checkout with the source of this program or, after a build with
 // -trimpath, with the program itself; empty if there is none.
 func findCheckout() string {
 	_, source, _, _ := runtime.Caller(0)
-	program, _ := os.Executable() // empty if unknown
+	program, _ := executable() // empty if unknown
 	for _, dir := range []string{source, program} {
 		for ; filepath.IsAbs(dir) && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 			if readModulePath(dir) == libraryPath {

@@ -55,6 +55,14 @@ func fakeGo(t *testing.T, script string) {
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 }
 
+// With -trimpath, neither the source nor the place of a test program leads to the checkout.
+func TestMain(m *testing.M) {
+	executable = func() (string, error) { return filepath.Join(packageDir, "scaffold.test"), nil }
+	os.Exit(m.Run())
+}
+
+var packageDir, _ = os.Getwd()
+
 // enterWorkspace changes to a directory with the operator shop and the directory empty.
 func enterWorkspace(t *testing.T) {
 	t.Helper()
@@ -70,7 +78,7 @@ func TestNewOperatorWithASecondKindPassesItsTests(t *testing.T) {
 	if os.Getenv("ARMATURE_PLANE") == "" {
 		t.Skip("needs ARMATURE_PLANE; make test sets it")
 	}
-	t.Setenv("GOFLAGS", "-ldflags=-s -buildvcs=false")
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -ldflags=-s -buildvcs=false")
 	dir := filepath.Join(t.TempDir(), "with space")
 	out, exit := runNew(t.Context(), "operator", "shop", "--kind=Map", "--group=1st.example.com", "--module=example.org/Team/shop/v2", "--dir", dir)
 	if exit != cli.Done || !strings.Contains(out, "go.mod replaces Armature") {
