@@ -43,10 +43,11 @@ type pass struct {
 	env          component.Env // restricted to what the controller may use, and without an observer
 	reads        *factReads
 	components   []component.Component
-	startEpoch   uint64       // of the reconciler, before the pass read anything else
-	buildErr     error        // why there are no components
-	pausedBy     string       // empty unless the owner is paused
-	readAllFacts bool         // the watches of other facts can end
+	startEpoch   uint64 // of the reconciler, before the pass read anything else
+	buildErr     error  // why there are no components
+	pausedBy     string // empty unless the owner is paused
+	readAllFacts bool   // the watches of other facts can end
+	events       []passEvent
 	ownStatus    build.Status // what the status function has returned
 }
 

@@ -144,6 +144,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	defer p.emitEvents()
 	// 3. If the owner is being deleted and waits only for others, say for whom.
 	if p.owner.GetDeletionTimestamp() != nil && !r.applier.HasFinalizer(p.owner) {
 		return p.reportForeignFinalizers(ctx)

@@ -251,9 +251,23 @@ const (
 	maxEventNote       = 1024
 )
 
-// recordEvent emits an event about the owner, cut to what the API server accepts.
+// passEvent is an event about the owner of a pass.
+type passEvent struct {
+	related                         runtime.Object
+	eventType, reason, action, note string
+}
+
+// recordEvent adds an event to those that the pass emits at its end. Until then they would compete with the
+// write of the status, for which people wait.
 func (p *pass) recordEvent(related runtime.Object, eventType, reason, action, note string) {
-	p.recorder.Eventf(p.original, related, eventType, truncate(reason, maxEventWord), truncate(action, maxEventWord), "%s", truncate(note, maxEventNote))
+	p.events = append(p.events, passEvent{related, eventType, reason, action, note})
+}
+
+// emitEvents emits the events of the pass, cut to what the API server accepts.
+func (p *pass) emitEvents() {
+	for _, e := range p.events {
+		p.recorder.Eventf(p.original, e.related, e.eventType, truncate(e.reason, maxEventWord), truncate(e.action, maxEventWord), "%s", truncate(e.note, maxEventNote))
+	}
 }
 
 // truncate returns the text as valid UTF-8 of at most limit bytes.
