@@ -51,8 +51,8 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	n := &o.settings
 	flags.IntVar(&n.Full, "full", 100, "full passes over the owner of twenty objects")
 	flags.IntVar(&n.Rest, "rest", 30, "passes at rest over it")
-	flags.IntVar(&n.Creations, "creations", 5, "how often it is created, for a median")
-	flags.IntVar(&n.Repeats, "repeats", 9, "how often a field of it changes, and how often the operator restarts, for a median")
+	flags.IntVar(&n.Creations, "creations", 9, "how often it is created, for a median")
+	flags.IntVar(&n.Repeats, "repeats", 15, "how often a field of it changes, and how often the operator restarts, for a median")
 	flags.Var(&n.Owners, "owners", "rising `numbers` of owners of four objects, with commas between; each table has its default")
 	flags.StringVar(&n.Table, "table", "component", "what to measure: component, fleet, scale or flux")
 	flags.StringVar(&n.Profiles, "profiles", "", "existing directory for a CPU and a heap profile of each phase")

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -89,46 +91,40 @@ func store(s *stack, i int) *appsv1.StatefulSet {
 
 // components is the operator's function.
 func components(s *stack, _ *resource.Facts) ([]component.Component, error) {
-	var all []component.Component
-	for _, p := range parts(s) {
-		c := component.Component{Name: p.name, Condition: p.condition}
-		c.Resources = append(c.Resources, managed(p.configs)...)
-		c.Resources = append(c.Resources, managed(p.secrets)...)
-		c.Resources = append(c.Resources, managed(p.services)...)
-		c.Resources = append(c.Resources, managed(p.servers)...)
-		c.Resources = append(c.Resources, managed(p.stores)...)
-		c.Resources = append(c.Resources, managed(p.budgets)...)
-		all = append(all, c)
+	return componentsOf(s, func(r managed) managed { return r }), nil
+}
+
+func independentComponents(s *stack, _ *resource.Facts) ([]component.Component, error) {
+	all := componentsOf(s, managed.Independent)
+	for i := range all {
+		all[i].Independent = true
 	}
 	return all, nil
 }
 
-func independentComponents(s *stack, facts *resource.Facts) ([]component.Component, error) {
-	all, err := components(s, facts)
-	for i := range all {
-		all[i].Independent = true
-	}
-	return all, err
-}
+type managed = *resource.Managed[object.Object]
 
-func managed[T object.Object](objects []T) []component.Resource {
-	var all []component.Resource
-	for _, obj := range objects {
-		all = append(all, resource.Manage(obj))
+func componentsOf(s *stack, option func(managed) managed) []component.Component {
+	var all []component.Component
+	for _, p := range parts(s) {
+		c := component.Component{Name: p.name, Condition: p.condition}
+		for _, obj := range p.objects() {
+			c.Resources = append(c.Resources, option(resource.Manage[object.Object](obj)))
+		}
+		all = append(all, c)
 	}
 	return all
+}
+
+func (p part) objects() []client.Object {
+	return slices.Concat(plain(p.configs), plain(p.secrets), plain(p.services), plain(p.servers), plain(p.stores), plain(p.budgets))
 }
 
 // objects is what the operator by hand goes through.
 func objects(s *stack) []client.Object {
 	var all []client.Object
 	for _, p := range parts(s) {
-		all = append(all, plain(p.configs)...)
-		all = append(all, plain(p.secrets)...)
-		all = append(all, plain(p.services)...)
-		all = append(all, plain(p.servers)...)
-		all = append(all, plain(p.stores)...)
-		all = append(all, plain(p.budgets)...)
+		all = append(all, p.objects()...)
 	}
 	return all
 }

@@ -44,7 +44,7 @@ var contenders = []contender{
 	},
 	{
 		name: "armature (independent)", slug: "independent", module: armatureModule,
-		settings: "the same, with Independent on each component",
+		settings: "the same, with Independent on each component and object",
 		run:      runArmature(independentComponents),
 	},
 	{
