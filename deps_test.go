@@ -60,6 +60,7 @@ func reasonsIn(document string) map[string][]string {
 // requiredBy returns what a go.mod requires directly, and the modules of its
 // tools, without modules of our own.
 func requiredBy(mod string) []string {
+	mod, _, _ = strings.Cut(mod, "\nexclude") // that block comes last
 	var required []string
 	for line := range strings.Lines(mod) {
 		line = strings.TrimRight(line, "\n")
@@ -160,20 +161,32 @@ require (
 	}
 }
 
-// With another version of one library, Go compiles all that imports it a second time.
-func TestPlaneAndLibraryShareVersions(t *testing.T) {
-	versions := map[string]string{}
-	for _, file := range []string{"plane/deps.txt", "cmd/armature/deps.txt"} {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for line := range strings.Lines(string(text)) {
-			module, version, _ := strings.Cut(strings.TrimSpace(line), " ")
-			if other, ok := versions[module]; ok && other != version && module != "github.com/cyphar/filepath-securejoin" { // only Helm's loader imports it
-				t.Errorf("plane has %s %s, and the library %s; raise the lower one, and run make deps", module, other, version)
+// With another version of one library, Go compiles all that imports it a second time. A replace directive does
+// not prevent that, because -trimpath makes the required version count.
+func TestModulesShareVersions(t *testing.T) {
+	harmless := []string{ // no library of Kubernetes imports them
+		"github.com/cyphar/filepath-securejoin", "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring",
+	}
+	library := readVersions(t, "go.mod")
+	for _, file := range []string{"plane/go.mod", "bench/go.mod", "kind/crdtest/go.mod"} {
+		for module, version := range readVersions(t, file) {
+			if want, shared := library[module]; shared && version != want && !slices.Contains(harmless, module) {
+				t.Errorf("%s requires %s %s, and the library %s; raise the lower one, or exclude the higher", file, module, version, want)
 			}
-			versions[module] = version
 		}
 	}
+}
+
+func readVersions(t *testing.T, file string) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	required, _, _ := strings.Cut(string(text), "\nexclude")
+	versions := map[string]string{}
+	for _, found := range regexp.MustCompile(`(?m)^\t(\S+) (v\S+)`).FindAllStringSubmatch(required, -1) {
+		versions[found[1]] = found[2]
+	}
+	return versions
 }

@@ -42,7 +42,7 @@ func Build(tb testing.TB, root string, packages map[string]string) (programs str
 // buildScript builds package $2 of the module in $0 into $1, with its go.mod in $4. It takes the libraries of
 // Kubernetes in the release's versions, and all others in those of checkout $3: then Go has most compiled.
 const buildScript = `set -e
-awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "replace", $1, "=>", $1, $2 }' "$3/go.mod" | cat "$0/go.mod" - >"$4/go.mod"
+awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "require", $1, $2 }' "$3/go.mod" | cat "$0/go.mod" - >"$4/go.mod"
 cat "$0/go.sum" "$3/go.sum" >"$4/go.sum"
 GOWORK=off go build -C "$0" -modfile "$4/go.mod" -mod=mod -buildvcs=false -ldflags="-s -w" -o "$1/" "$2"`
 

@@ -100,7 +100,7 @@ func compare(root, commit string, log io.Writer) ([]string, error) {
 const checkoutScript = `mkdir -p "$2.part"; git -C "$0" archive -o "$2.tar" "$1"; tar -x -f "$2.tar" -C "$2.part"; rm "$2.tar"
 for m in $3; do
 	[ -f "$2.part/$m/go.sum" ] || continue
-	awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "replace", $1, "=>", $1, $2 }' "$0/go.mod" >>"$2.part/$m/go.mod"
+	awk '/^\t[^ ]+ v/ && $1 !~ /k8s\.io/ { print "require", $1, $2 }' "$0/go.mod" >>"$2.part/$m/go.mod"
 	cat "$0/go.sum" >>"$2.part/$m/go.sum"
 	GOWORK=off go list -C "$2.part/$m" -mod=mod -deps ./... >/dev/null
 done
