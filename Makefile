@@ -179,7 +179,7 @@ lint: bin/golangci-lint ## .golangci.yml over every module
 	cd tools && ../bin/golangci-lint run ./...
 	cd bench && ../bin/golangci-lint run ./...
 	cd kind/crdtest && ../../bin/golangci-lint run ./...
-	cd plane && ../bin/golangci-lint run $$(go list -f '{{.Dir}}' ./*/...)
+	cd plane && ../bin/golangci-lint run $$(go list -f '{{.Dir}}' ./... | tail -n +2)
 	cd plane && ../bin/golangci-lint run --disable $(DEEP_LINTERS) .
 
 .PHONY: arch
@@ -240,9 +240,9 @@ bench-apply: plane ## what it costs to keep objects as desired, beside other way
 	bin/bench-apply -plane bin/plane $(FLAGS)
 
 .PHONY: bench-component bench-fleet bench-scale bench-flux
-bench-component: ## what one owner and its passes cost, beside an operator by hand: three minutes
-bench-fleet: ## what a thousand new owners cost, beside that operator: two minutes
-bench-scale: ## heap, restart and rest with 500 to 10,000 owners: ten minutes
+bench-component: ## what one owner and its passes cost, beside an operator by hand: six minutes
+bench-fleet: ## what two thousand new owners cost, beside that operator: four minutes
+bench-scale: ## heap, restart and rest with 500 to 10,000 owners: fifteen minutes
 bench-flux: ## a thousand applications of four objects, beside fluxcd/pkg/ssa: six minutes
 bench-component bench-fleet bench-scale bench-flux: plane
 	go build -C bench -o ../bin/bench-component ./component
