@@ -116,7 +116,7 @@ func checkout(root, commit string, log io.Writer) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(root, "bin", "released", commit)
+	dir := filepath.Join(root, "bin", "_released", commit) // go list ./... skips it, also while it is unpacked
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
