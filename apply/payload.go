@@ -57,7 +57,7 @@ func (a *Applier) newPayload(req request, existing object.Object) (payload, erro
 	}
 	if immutable {
 		ours, _ := owned.Select(live).(map[string]any)
-		if spec, ok := p.tree["spec"].(map[string]any); ok && len(spec) == 0 && owned.Field("spec").IsWhole() {
+		if spec, ok := p.tree["spec"].(map[string]any); ok && len(spec) == 0 && owned.Field("spec").IsLeaf() {
 			ours["spec"] = spec // we have applied an empty one, and the rest are defaults
 		}
 		p.tree, p.ignored = a.kinds.Preserve(req.key.GVK, p.tree, kind.Live{Object: live, Owned: ours, Minor: a.serverMinor})

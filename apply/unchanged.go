@@ -25,9 +25,9 @@ func (a *Applier) IsUnchanged(owner object.Object, component string, desired, li
 	return digest, true
 }
 
-// IsUnchangedAt is [Applier.IsUnchanged] without a desired object, for one that it has found unchanged at the
+// IsUnchangedAtRevision is [Applier.IsUnchanged] without a desired object, for one that it has found unchanged at the
 // same [object.ApplyOptions].Revision.
-func (a *Applier) IsUnchangedAt(owner object.Object, key object.Key, live object.Object, revision string) bool {
+func (a *Applier) IsUnchangedAtRevision(owner object.Object, key object.Key, live object.Object, revision string) bool {
 	if revision == "" {
 		return false
 	}

@@ -56,7 +56,7 @@ func TestIsUnchanged(t *testing.T) {
 		key, err := object.KeyOf(f.Scheme(), c.desired)
 		f.must(err)
 		c.options.Revision = "1"
-		if f.applier.IsUnchangedAt(c.owner, key, c.live, "1") {
+		if f.applier.IsUnchangedAtRevision(c.owner, key, c.live, "1") {
 			t.Errorf("%s: the object is unchanged at a revision at which it was not rendered", name)
 		}
 		f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options)
@@ -66,8 +66,8 @@ func TestIsUnchanged(t *testing.T) {
 		if rendersOtherwise {
 			c.options.Revision = "2"
 		}
-		if got := f.applier.IsUnchangedAt(c.owner, key, c.live, c.options.Revision); got != want {
-			t.Errorf("%s has changed, and IsUnchangedAt is %t", name, got)
+		if got := f.applier.IsUnchangedAtRevision(c.owner, key, c.live, c.options.Revision); got != want {
+			t.Errorf("%s has changed, and IsUnchangedAtRevision is %t", name, got)
 		}
 		if _, got := f.applier.IsUnchanged(c.owner, c.component, c.desired, c.live, c.options); got != want {
 			t.Errorf("%s has changed, and IsUnchanged is %t", name, got)

@@ -77,7 +77,7 @@ func (r *componentRun) prepare(e *entry) (err error) {
 	applier, canSkip := p.env.Applier.(*apply.Applier)
 	live := p.owned[e.key]
 	canSkip = canSkip && isUnstructured(e.Object) == isUnstructured(live)
-	if canSkip && !e.RestartOnConfigChange && applier.IsUnchangedAt(p.owner, e.key, live, p.env.Revision) {
+	if canSkip && !e.RestartOnConfigChange && applier.IsUnchangedAtRevision(p.owner, e.key, live, p.env.Revision) {
 		p.skipApply(e)
 		return nil
 	}

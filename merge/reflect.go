@@ -361,8 +361,8 @@ type structFolder struct {
 	settings []Setting
 }
 
-// take returns so many items from the start of a block, which it replaces when it is used up.
-func take[T any](block *[]T, n int) []T {
+// allocateFrom returns so many items from the start of a block, which it replaces when it is used up.
+func allocateFrom[T any](block *[]T, n int) []T {
 	if len(*block) < n {
 		*block = make([]T, max(n, 32))
 	}
@@ -372,7 +372,7 @@ func take[T any](block *[]T, n int) []T {
 }
 
 func (f *structFolder) addOrigin(path []string, settings []Setting) {
-	kept := take(&f.paths, len(path))
+	kept := allocateFrom(&f.paths, len(path))
 	copy(kept, path)
 	f.trace = append(f.trace, Origin{kept, settings})
 }
@@ -461,7 +461,7 @@ func (f *structFolder) foldEntries(t *goType, r *Rules, values []layerValue, int
 }
 
 func (f *structFolder) foldSubtrees(t *goType, r *Rules, values []layerValue, path []string) (tree any) {
-	settings := take(&f.settings, len(values))
+	settings := allocateFrom(&f.settings, len(values))
 	for i, v := range values {
 		settings[i] = Setting{v.layer, f.encodeValue(t, r, v.value, path)}
 	}

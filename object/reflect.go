@@ -88,8 +88,8 @@ type goField struct {
 	inline    bool // its own fields are part of the parent's
 }
 
-// of returns the type of the field.
-func (f *goField) of() *goType {
+// goType returns the type of the field.
+func (f *goField) goType() *goType {
 	t := f.known.Load()
 	if t == nil {
 		t = typeOf(f.typ)
@@ -149,14 +149,14 @@ func (t *goType) encodeInto(out map[string]any, v reflect.Value) error {
 	for i := range fields {
 		f := &fields[i]
 		value := v.Field(f.index)
-		if f.omitEmpty && isOmitEmpty(value) || f.omitZero && isZero(value) || f.mayOmit() && f.of().isBlank(value) {
+		if f.omitEmpty && isOmitEmpty(value) || f.omitZero && isZero(value) || f.mayOmit() && f.goType().isBlank(value) {
 			continue
 		}
-		if f.inline && f.of().kind == reflect.Struct && !f.of().custom {
-			failed.keepFirst("", f.of().encodeInto(out, value))
+		if f.inline && f.goType().kind == reflect.Struct && !f.goType().custom {
+			failed.keepFirst("", f.goType().encodeInto(out, value))
 			continue
 		}
-		node, err := f.of().encode(value)
+		node, err := f.goType().encode(value)
 		if err != nil {
 			failed.keepFirst(f.name, err)
 			continue
@@ -165,7 +165,7 @@ func (t *goType) encodeInto(out map[string]any, v reflect.Value) error {
 		case node == nil:
 		case f.inline && isMap:
 			maps.Copy(out, m)
-		case f.mayOmit() && f.of().containsOptional() && isEmpty(node):
+		case f.mayOmit() && f.goType().containsOptional() && isEmpty(node):
 		default:
 			out[f.name] = node
 		}
@@ -298,7 +298,7 @@ func (t *goType) isBlank(v reflect.Value) bool {
 		f := &fields[i]
 		value := v.Field(f.index)
 		unsaid := (value.Kind() == reflect.Map || value.Kind() == reflect.Slice) && f.mayOmit() && value.Len() == 0
-		if !unsaid && !value.IsZero() && !f.of().isBlank(value) {
+		if !unsaid && !value.IsZero() && !f.goType().isBlank(value) {
 			return false
 		}
 	}

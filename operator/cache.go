@@ -81,7 +81,7 @@ func (x *ownerIndex) list(kind schema.GroupVersionKind, owner types.UID) ([]obje
 	return found, nil
 }
 
-func (x *ownerIndex) add(like runtime.Object, indexer toolscache.Indexer) error {
+func (x *ownerIndex) addIndexer(like runtime.Object, indexer toolscache.Indexer) error {
 	obj, _ := like.(object.Object)
 	kind, err := object.GVK(x.scheme, obj)
 	if err != nil {
@@ -126,5 +126,5 @@ func (i indexedInformer) AddIndexers(indexers toolscache.Indexers) error {
 	if err := i.SharedIndexInformer.AddIndexers(indexers); err != nil {
 		return err
 	}
-	return i.index.add(i.like, i.GetIndexer())
+	return i.index.addIndexer(i.like, i.GetIndexer())
 }

@@ -71,21 +71,21 @@ type bench struct {
 	settings settings
 	audit    *measure.AuditLog
 	client   client.WithWatch
-	turn     turns
+	turn     turnLock
 	log      io.Writer
 }
 
-// turns lets the planes of a table measure in turns. The speed of a shared machine changes within a minute,
+// turnLock lets the planes of a table measure in turns. The speed of a shared machine changes within a minute,
 // so that contenders which ran one after another could not be compared.
-type turns chan struct{}
+type turnLock chan struct{}
 
-func (t turns) take() { t <- struct{}{} }
-func (t turns) end()  { <-t }
+func (t turnLock) lock()   { t <- struct{}{} }
+func (t turnLock) unlock() { <-t }
 
 // yield lets each other plane have a turn.
-func (t turns) yield() {
-	t.end()
-	t.take()
+func (t turnLock) yield() {
+	t.unlock()
+	t.lock()
 }
 
 // The phases over one owner, and that of many.

@@ -120,16 +120,16 @@ var errNoServer = errors.New("there is no plane")
 func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 	r := report{Date: time.Now().UTC(), Settings: o.settings}
 	planes := tables[o.settings.Table].planes
-	parts, errs, turn := slices.Repeat([]report{r}, len(planes)), make([]error, len(planes)), make(turns, 1)
+	parts, errs, turn := slices.Repeat([]report{r}, len(planes)), make([]error, len(planes)), make(turnLock, 1)
 	var all sync.WaitGroup
 	for i, slugs := range planes {
 		slugs = slices.DeleteFunc(slices.Clone(slugs), func(slug string) bool { return o.only != nil && !slices.Contains(o.only, slug) })
 		if len(slugs) == 0 {
 			continue
 		}
-		turn.take() // for the goroutine
+		turn.lock() // for the goroutine
 		all.Go(func() {
-			defer turn.end()
+			defer turn.unlock()
 			errs[i] = runOnPlane(ctx, o.plane, slugs, turn, &parts[i], stderr)
 		})
 	}
@@ -155,7 +155,7 @@ func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 }
 
 // runOnPlane runs contenders on one fresh plane, and adds their outcomes to the report.
-func runOnPlane(ctx context.Context, program string, slugs []string, turn turns, r *report, stderr io.Writer) (err error) {
+func runOnPlane(ctx context.Context, program string, slugs []string, turn turnLock, r *report, stderr io.Writer) (err error) {
 	p, err := measure.StartPlane(program, stderr)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoServer, err)

@@ -35,7 +35,7 @@ func (e *encoder) digest(v reflect.Value, info *lazyInfo) {
 		e.digest(v.Elem(), nil)
 	case reflect.Pointer, reflect.Struct, reflect.Map, reflect.Slice, reflect.Array:
 		e.addByte('{')
-		e.digestParts(v, info.of(v))
+		e.digestParts(v, info.load(v))
 		e.addByte('}')
 	default:
 		e.encode(readScalar(v))

@@ -167,7 +167,7 @@ type typeInfo struct {
 // lazyInfo is the typeInfo of a part, from when a value first has that part. Most parts of API types never do.
 type lazyInfo struct{ info atomic.Pointer[typeInfo] }
 
-func (l *lazyInfo) of(v reflect.Value) *typeInfo {
+func (l *lazyInfo) load(v reflect.Value) *typeInfo {
 	if l == nil {
 		return typeInfoOf(v.Type())
 	}

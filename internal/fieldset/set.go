@@ -30,9 +30,9 @@ type Fields struct {
 // None reports whether the manager owns nothing at the node or below.
 func (f Fields) None() bool { return f.set == nil }
 
-// IsWhole reports whether the manager owns the node, and no part of it by name: the node is atomic, or was
+// IsLeaf reports whether the manager owns the node, and no part of it by name: the node is atomic, or was
 // applied empty.
-func (f Fields) IsWhole() bool { return f.set != nil && f.set.isLeaf() }
+func (f Fields) IsLeaf() bool { return f.set != nil && f.set.isLeaf() }
 
 // Opaque reports whether some fields are in a format that this package does not know, so that nothing
 // can be said about them.
@@ -173,23 +173,23 @@ func parse(raw string) (*set, error) {
 // pass of a process.
 type parser struct{ rest string }
 
-// skip skips a token and the space before it, and reports whether it was there.
-func (p *parser) skip(token string) (found bool) {
+// consume reads a token and the space before it, and reports whether it was there.
+func (p *parser) consume(token string) (found bool) {
 	p.rest, found = strings.CutPrefix(strings.TrimLeft(p.rest, " \t\r\n"), token)
 	return found
 }
 
 func (p *parser) readSet(of string) (*set, error) {
-	if p.skip("{}") || p.skip("null") {
+	if p.consume("{}") || p.consume("null") {
 		return leaf, nil
 	}
-	if !p.skip("{") {
+	if !p.consume("{") {
 		return nil, fmt.Errorf("parsing managed fields: %s is no set of fields", of)
 	}
 	s := &set{}
-	for p.skip(`"`) {
+	for p.consume(`"`) {
 		name := p.readName()
-		p.skip(":")
+		p.consume(":")
 		sub, err := p.readSet(name)
 		if err != nil {
 			return nil, err
@@ -197,9 +197,9 @@ func (p *parser) readSet(of string) (*set, error) {
 		if name != "." {
 			s.add(name, sub)
 		}
-		p.skip(",")
+		p.consume(",")
 	}
-	p.skip("}")
+	p.consume("}")
 	slices.SortFunc(s.fields, func(a, b field) int { return strings.Compare(a.name, b.name) })
 	slices.SortFunc(s.items, func(a, b item) int { return strings.Compare(a.raw, b.raw) })
 	s.opaque = s.opaque || len(s.fields) > 0 && len(s.items) > 0

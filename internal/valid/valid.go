@@ -13,17 +13,17 @@ import (
 
 // The checks report whether a text is such a name. They are safe for concurrent use.
 var (
-	DNSLabel      = remember(validation.IsDNS1123Label)
-	DNSSubdomain  = remember(validation.IsDNS1123Subdomain)
-	LabelValue    = remember(validation.IsValidLabelValue)
-	PortName      = remember(validation.IsValidPortName)
-	QualifiedName = remember(validation.IsQualifiedName)
+	DNSLabel      = cacheValidNames(validation.IsDNS1123Label)
+	DNSSubdomain  = cacheValidNames(validation.IsDNS1123Subdomain)
+	LabelValue    = cacheValidNames(validation.IsValidLabelValue)
+	PortName      = cacheValidNames(validation.IsValidPortName)
+	QualifiedName = cacheValidNames(validation.IsQualifiedName)
 )
 
 // slots is how many names a check remembers at most.
 const slots = 256
 
-func remember(problems func(string) []string) func(string) bool {
+func cacheValidNames(problems func(string) []string) func(string) bool {
 	var passed [slots]atomic.Pointer[string]
 	seed := maphash.MakeSeed()
 	return func(name string) bool {
