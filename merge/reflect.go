@@ -37,6 +37,7 @@ type goType struct {
 	fields   []goField // of a struct, with those of the structs that it inlines
 	sorted   []goField // the same by JSON name
 	elem     *goType   // of a map or slice
+	isPlain  bool      // a struct of optional scalars and pointers
 }
 
 // goField is a field of a struct. Its Index starts at the struct that inlines it.
@@ -109,6 +110,7 @@ func describeType(t reflect.Type, seen map[reflect.Type]*goType) *goType {
 	case structType:
 		described.fields = listFields([]reflect.Type{t}, nil, seen)
 		described.sorted = slices.SortedFunc(slices.Values(described.fields), func(a, b goField) int { return cmp.Compare(a.jsonName, b.jsonName) })
+		described.isPlain = len(described.fields) == t.NumField() && !slices.ContainsFunc(described.fields, func(f goField) bool { return !isPlainField(f) })
 	case mapType, sliceType:
 		described.elem = describeType(t.Elem(), seen)
 	default:
@@ -232,6 +234,9 @@ func (f *folder) encodeLeaf(t *goType, v reflect.Value, path []string) any {
 	if tree, ok := f.encodeCommonLeaf(v, path); ok {
 		return tree
 	}
+	if t.isPlain {
+		return f.encodePlainStruct(t, v, path)
+	}
 	pointer := reflect.New(t.Type) // MarshalJSON may need a pointer, and may write through it
 	pointer.Elem().Set(v)
 	var tree any
@@ -240,6 +245,27 @@ func (f *folder) encodeLeaf(t *goType, v reflect.Value, path []string) any {
 	}
 	f.checkTree(tree, path)
 	return tree
+}
+
+// encodePlainStruct is a shortcut with the result of encoding/json.
+func (f *folder) encodePlainStruct(t *goType, v reflect.Value, path []string) map[string]any {
+	fields := make(map[string]any, len(t.fields))
+	for i := range t.fields {
+		if field, child := &t.fields[i], v.Field(i); !child.IsZero() {
+			fields[field.jsonName] = f.encodeValue(field.typ, atomicRules, child, append(path, field.jsonName))
+		}
+	}
+	return fields
+}
+
+var atomicRules = &Rules{Strategy: Atomic}
+
+// isPlainField reports whether JSON leaves out a field exactly if it is zero, and has it as encodeLeaf does.
+func isPlainField(field goField) bool {
+	kind, isPointer := field.typ.Kind(), field.Type.Kind() == reflect.Pointer
+	isScalar := field.typ.category == scalarType && (kind == reflect.String || kind >= reflect.Bool && kind <= reflect.Int64)
+	return field.IsExported() && len(field.Index) == 1 && field.Tag.Get("json") == field.jsonName+",omitempty" &&
+		(isScalar || isPointer && (field.typ.category == structType || field.typ.category == opaqueType))
 }
 
 // encodeCommonLeaf is a shortcut for the types that most configs have.

@@ -1,12 +1,14 @@
 package merge_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -241,5 +243,30 @@ func BenchmarkTypedFold(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestAtomicStructsAreTracedAsTheirJSON(t *testing.T) {
+	type config struct {
+		Strategy *appsv1.StatefulSetUpdateStrategy `json:"strategy" merge:"atomic"`
+	}
+	folder, err := merge.NewTyped[config]()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`{}`, `{"type":"OnDelete"}`, `{"rollingUpdate":{}}`, `{"rollingUpdate":{"maxUnavailable":"10%"}}`, `{"rollingUpdate":{"partition":0}}`, `{"rollingUpdate":{"maxUnavailable":0}}`} {
+		var layer config
+		if err := json.Unmarshal([]byte(want), &layer.Strategy); err != nil {
+			t.Fatal(err)
+		}
+		result, trace, err := folder.Fold(merge.TypedLayer[config]{Name: "user", Value: &layer})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, value := range []any{result.Strategy, trace[0].Settings[0].Value} {
+			if got, _ := json.Marshal(value); string(got) != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		}
 	}
 }
