@@ -2,7 +2,6 @@ package fieldset
 
 import (
 	"encoding/binary"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -79,6 +78,9 @@ func (e *encoder) digestParts(v reflect.Value, info *typeInfo) {
 func (e *encoder) digestFields(v reflect.Value, info *typeInfo) {
 	for i := range info.fields {
 		f := &info.fields[i]
+		if f.isBlankIn(v) {
+			continue
+		}
 		if field := f.in(v); field.IsValid() && !isUnset(field) {
 			e.buf = binary.AppendUvarint(append(e.buf, 'f'), uint64(i))
 			e.digest(field, f.info)
@@ -88,11 +90,14 @@ func (e *encoder) digestFields(v reflect.Value, info *typeInfo) {
 
 func (e *encoder) digestMap(v reflect.Value, elem *lazyInfo) {
 	if m, ok := reflect.TypeAssert[map[string]string](v); ok { // as most are; this allocates nothing
-		names := slices.AppendSeq(make([]string, 0, 16), maps.Keys(m))
-		slices.Sort(names)
-		for _, name := range names {
-			e.addString('f', name)
-			e.addString('s', m[name])
+		entries := make([][2]string, 0, 16)
+		for name, value := range m {
+			entries = append(entries, [2]string{name, value})
+		}
+		slices.SortFunc(entries, func(a, b [2]string) int { return strings.Compare(a[0], b[0]) })
+		for _, entry := range entries {
+			e.addString('f', entry[0])
+			e.addString('s', entry[1])
 		}
 		return
 	}

@@ -57,3 +57,38 @@ func TestDigestsDiffer(t *testing.T) {
 		}
 	}
 }
+
+// Digest skips fields by their memory, so a wrong offset would hide a change.
+func TestEveryFieldCountsInADigest(t *testing.T) {
+	type inner struct {
+		Flag bool
+		Text string
+	}
+	type Optional struct{ Number int64 }
+	type middle struct {
+		Small int8
+		inner
+	}
+	type outer struct {
+		First bool
+		middle
+		*Optional
+		Last []string
+	}
+	seen := map[Hash]int{}
+	for i, value := range []*outer{
+		{},
+		{First: true},
+		{middle: middle{Small: 1}},
+		{middle: middle{inner: inner{Flag: true}}},
+		{middle: middle{inner: inner{Text: "a"}}},
+		{Optional: &Optional{1}},
+		{Optional: &Optional{1 << 56}},
+		{Last: []string{}},
+	} {
+		if other, taken := seen[Digest(value)]; taken {
+			t.Errorf("values %d and %d have the same digest", other, i)
+		}
+		seen[Digest(value)] = i
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"unsafe"
 
 	"k8s.io/apimachinery/pkg/util/intstr"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
@@ -186,6 +187,8 @@ type fieldInfo struct {
 	omitEmpty bool
 	omitZero  bool
 	info      *lazyInfo
+
+	offset, size uintptr // of its memory in the struct; size is 0 behind an embedded pointer
 }
 
 func compareName(f fieldInfo, name string) int { return strings.Compare(f.name, name) }
@@ -198,6 +201,18 @@ func (f *fieldInfo) in(v reflect.Value) reflect.Value {
 	field, _ := v.FieldByIndexErr(f.index)
 	return field
 }
+
+// isBlankIn reports whether all bytes of the field are zero. Most fields of API types are, and asking
+// reflection for each of them takes several times as long.
+func (f *fieldInfo) isBlankIn(v reflect.Value) bool {
+	if f.size == 0 || f.size > uintptr(len(blank)) || !v.CanAddr() {
+		return false
+	}
+	memory := unsafe.String((*byte)(unsafe.Add(unsafe.Pointer(v.UnsafeAddr()), f.offset)), f.size)
+	return memory == blank[:f.size]
+}
+
+var blank = strings.Repeat("\x00", 1024)
 
 // valueIn returns the field of a struct; null if JSON omits it.
 func (f *fieldInfo) valueIn(parent reflect.Value) node {
@@ -261,12 +276,22 @@ func appendFields(fields []fieldInfo, t reflect.Type, index []int) []fieldInfo {
 		name, options, _ := strings.Cut(tag, ",")
 		switch embedded := embeddedStruct(f); {
 		case embedded != nil && name == "":
-			inlined = appendFields(inlined, embedded, at)
+			inlined = append(inlined, inlineFields(f, appendFields(nil, embedded, at))...)
 		case f.IsExported() && tag != "-":
-			fields = append(fields, fieldInfo{cmp.Or(name, f.Name), at, hasOption(options, "omitempty"), hasOption(options, "omitzero"), &infos[i]})
+			fields = append(fields, fieldInfo{cmp.Or(name, f.Name), at, hasOption(options, "omitempty"), hasOption(options, "omitzero"), &infos[i], f.Offset, f.Type.Size()})
 		}
 	}
 	return append(fields, inlined...)
+}
+
+// inlineFields makes the fields of an embedded struct those of the struct that embeds it.
+func inlineFields(embedded reflect.StructField, fields []fieldInfo) []fieldInfo {
+	for i := range fields {
+		if fields[i].offset += embedded.Offset; embedded.Type.Kind() == reflect.Pointer {
+			fields[i].size = 0
+		}
+	}
+	return fields
 }
 
 func hasOption(options, name string) bool {
