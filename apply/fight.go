@@ -272,7 +272,7 @@ func (a *Applier) findReapplyCause(req request, current fight) (why fightCause, 
 
 // countUpdate counts an update, after which the object is live.
 func (a *Applier) countUpdate(req request, d decision, why fightCause, live *unstructured.Unstructured) {
-	known := findManagedFields(d.existing, a.FieldManager(req.owner), "") != nil // so that a change by another instance shows
+	known := a.findOwnEntry(req.owner, d.existing) != nil // so that a change by another instance shows
 	var corrections []correction
 	for _, c := range a.correctedFields(req, d, live) {
 		f := correction{cause: why, field: c.Path}

@@ -38,6 +38,11 @@ func (a *Applier) migrationTo(owner, obj object.Object) migration {
 
 // needsMigration reports whether the object is the owner's and has fields of former managers.
 func (a *Applier) needsMigration(owner, obj object.Object) bool {
+	if !slices.ContainsFunc(obj.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Subresource == "" && !a.isFieldManagerOf(owner, e.Manager)
+	}) {
+		return false // as for nearly all objects of the cache
+	}
 	return (ownsByMetadata(owner, obj) || a.isTrackedByPredecessor(owner, obj)) && a.hasFormerManager(obj, a.migrationTo(owner, obj))
 }
 

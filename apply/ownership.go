@@ -83,7 +83,7 @@ func (a *Applier) mayDelete(owner, obj object.Object) bool {
 
 // hasFieldManager reports whether the owner's field manager has applied the object.
 func (a *Applier) hasFieldManager(owner, obj object.Object) bool {
-	return findManagedFields(obj, a.FieldManager(owner), "") != nil
+	return a.findOwnEntry(owner, obj) != nil
 }
 
 // otherController names another owner that controls or tracks the object; empty if none does.
@@ -120,7 +120,24 @@ func (a *Applier) findHolder(obj, owner object.Object) string {
 
 // ownedFields returns the fields of the object that the owner's field manager owns.
 func (a *Applier) ownedFields(owner, obj object.Object) (fieldset.Fields, error) {
-	return a.fieldSets.Get(findManagedFields(obj, a.FieldManager(owner), ""), owner.GetUID())
+	return a.fieldSets.Get(a.findOwnEntry(owner, obj), owner.GetUID())
+}
+
+// findOwnEntry is findManagedFields for the owner's field manager, without the cost of building its name.
+func (a *Applier) findOwnEntry(owner, obj object.Object) *metav1.ManagedFieldsEntry {
+	entries := obj.GetManagedFields()
+	for i := range entries {
+		if e := &entries[i]; a.isFieldManagerOf(owner, e.Manager) && e.Subresource == "" && e.Operation == metav1.ManagedFieldsOperationApply {
+			return e
+		}
+	}
+	return nil
+}
+
+func (a *Applier) isFieldManagerOf(owner object.Object, manager string) bool {
+	rest, ours := strings.CutPrefix(manager, a.controller)
+	uid, separated := strings.CutPrefix(rest, "/")
+	return ours && separated && uid == string(owner.GetUID())
 }
 
 // findManagedFields returns the entry of a field manager that applied the object; nil if it did not.

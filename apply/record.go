@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-	"unique"
 
 	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -62,22 +61,28 @@ type record struct {
 // records holds one record for each object of each owner.
 type records struct {
 	mu      sync.Mutex
+	kinds   []*schema.GroupVersionKind // a controller has few
 	byOwner map[types.UID]map[recordKey]*record
 	taken   map[types.UID][]object.Key // objects that already existed when the owner tried to create them
 }
 
 // recordKey is an [object.Key] in half the memory.
 type recordKey struct {
-	kind            unique.Handle[schema.GroupVersionKind]
+	kind            *schema.GroupVersionKind // one of records.kinds
 	namespace, name string
 }
 
-func recordKeyOf(key object.Key) recordKey {
-	return recordKey{unique.Make(key.GVK), key.Namespace, key.Name}
+// keyOf must be called with the lock held.
+func (r *records) keyOf(key object.Key) recordKey {
+	i := slices.IndexFunc(r.kinds, func(k *schema.GroupVersionKind) bool { return k.Kind == key.GVK.Kind && *k == key.GVK })
+	if i < 0 {
+		r.kinds, i = append(r.kinds, new(key.GVK)), len(r.kinds)
+	}
+	return recordKey{r.kinds[i], key.Namespace, key.Name}
 }
 
 func (k recordKey) objectKey() object.Key {
-	return object.Key{GVK: k.kind.Value(), Namespace: k.namespace, Name: k.name}
+	return object.Key{GVK: *k.kind, Namespace: k.namespace, Name: k.name}
 }
 
 func (r *records) markTaken(owner types.UID, key object.Key) {
@@ -98,7 +103,7 @@ func (r *records) isTaken(owner types.UID, key object.Key) bool {
 func (r *records) get(owner types.UID, key object.Key) (record, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec := r.byOwner[owner][recordKeyOf(key)]; rec != nil {
+	if rec := r.byOwner[owner][r.keyOf(key)]; rec != nil {
 		return *rec, true
 	}
 	return record{}, false
@@ -113,17 +118,17 @@ func (r *records) put(owner types.UID, key object.Key, rec record) {
 	if r.byOwner[owner] == nil {
 		r.byOwner[owner] = map[recordKey]*record{}
 	}
-	if old := r.byOwner[owner][recordKeyOf(key)]; old != nil {
+	if old := r.byOwner[owner][r.keyOf(key)]; old != nil {
 		rec.recreation, rec.pendingWrite = old.recreation, old.pendingWrite // they do not depend on this apply
 	}
-	r.byOwner[owner][recordKeyOf(key)] = &rec
+	r.byOwner[owner][r.keyOf(key)] = &rec
 }
 
 // update changes a record, if there is one.
 func (r *records) update(owner types.UID, key object.Key, change func(*record)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec := r.byOwner[owner][recordKeyOf(key)]; rec != nil {
+	if rec := r.byOwner[owner][r.keyOf(key)]; rec != nil {
 		change(rec)
 	}
 }
@@ -136,7 +141,7 @@ func (r *records) setPendingWrite(owner types.UID, key object.Key, ahead *pendin
 func (r *records) remove(owner types.UID, key object.Key) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.byOwner[owner], recordKeyOf(key))
+	delete(r.byOwner[owner], r.keyOf(key))
 }
 
 // keys returns the keys of all objects of the owner.
@@ -230,7 +235,7 @@ func (a *Applier) isUpToDate(ctx context.Context, req request, existing object.O
 
 // hasRecordedFields reports whether we own the same fields of an object as the record says, with the same values.
 func (a *Applier) hasRecordedFields(owner object.Object, rec *record, live object.Object) bool {
-	own := findManagedFields(live, a.FieldManager(owner), "")
+	own := a.findOwnEntry(owner, live)
 	fields, _ := a.fieldSets.Get(own, owner.GetUID()) // fields that cannot be parsed differ from the record's
 	return own != nil && own.APIVersion == rec.apiVersion && fields == rec.fields && rec.fields.Project(live) == rec.projection
 }
@@ -242,7 +247,7 @@ func (a *Applier) warnStrippedManagedFields(ctx context.Context, owner object.Ob
 	if a.checkedManagedFields.Load() || rec.fields.None() || rec.pendingWrite != nil { // with a pending write the object does not come from the cache
 		return
 	}
-	if findManagedFields(existing, a.FieldManager(owner), "") == nil {
+	if a.findOwnEntry(owner, existing) == nil {
 		logr.FromContextOrDiscard(ctx).Info("every write of somebody else costs an apply, because the cache drops all managed fields; use apply.Transform as its transform")
 	}
 	a.checkedManagedFields.Store(true)
@@ -251,7 +256,7 @@ func (a *Applier) warnStrippedManagedFields(ctx context.Context, owner object.Ob
 // rebuildRecord decides for an object without a record, as after a restart: an apply would change
 // nothing if the fields that we own are exactly the desired ones.
 func (a *Applier) rebuildRecord(req request, existing object.Object) (bool, error) {
-	own := findManagedFields(existing, a.FieldManager(req.owner), "")
+	own := a.findOwnEntry(req.owner, existing)
 	if own == nil || own.APIVersion != req.key.GVK.GroupVersion().String() {
 		return false, nil
 	}
@@ -284,7 +289,7 @@ func (a *Applier) inferRecord(req request, existing object.Object, own *metav1.M
 
 // recordAnswer stores the record of an apply.
 func (a *Applier) recordAnswer(ctx context.Context, req request, p payload, live object.Object) error {
-	rec, err := a.newRecord(req, p, live, findManagedFields(live, a.FieldManager(req.owner), ""))
+	rec, err := a.newRecord(req, p, live, a.findOwnEntry(req.owner, live))
 	if err != nil {
 		return err
 	}

@@ -89,8 +89,8 @@ func (a *Applier) ApplyStatus(ctx context.Context, owner object.Object, status m
 		a.saveFight(owner, statusKey(key), object.OpUpdated, a.getFight(owner, statusKey(key), object.OpUpdated).withCorrections(a.now(), correction{cause: statusOverwritten}))
 	}
 	a.records.put(owner.GetUID(), statusKey(key), record{uid: live.GetUID(), resourceVersion: live.GetResourceVersion(), desired: content, payload: undated, verifiedAt: a.now()})
-	got, _, err := unstructured.NestedMap(live.Object, "status")
-	return got, err
+	got, _ := live.Object["status"].(map[string]any) // the server has validated it
+	return got, nil
 }
 
 // hasStatus reports whether the owner has the status already. Written says that the status is the one
