@@ -47,8 +47,8 @@ type builder[T component.Owner, C Config] struct {
 // need, each role, removed role groups, and what clients need. A role group that cannot be built
 // fails alone.
 func (o *Operator[T, C]) Components(owner T, facts *resource.Facts) ([]component.Component, error) {
-	b := &builder[T, C]{inventory: o.newInventory(owner, facts.Owned()), facts: facts, security: o.securityFor(owner, facts), declared: map[object.Key]string{}}
-	b.affinities = affinities{}
+	b := &builder[T, C]{inventory: o.newInventory(owner, facts.Owned()), facts: facts, security: o.securityFor(owner, facts), affinities: affinities{}}
+	b.declared = make(map[object.Key]string, len(b.owned))
 	err := b.declare()
 	if owner.GetDeletionTimestamp() != nil {
 		return b.buildShutdown(err), nil

@@ -167,8 +167,9 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 	slices.SortFunc(inv.wanted, compareIDs)
 	ids := map[string]groupID{} // by component
 	for _, obj := range owned {
-		if id := readGroupID(obj); component.NameOf(obj) == id.componentName() {
-			ids[component.NameOf(obj)] = id
+		name := component.NameOf(obj)
+		if _, known := ids[name]; !known && name == readGroupID(obj).componentName() {
+			ids[name] = readGroupID(obj)
 		}
 	}
 	for key, obj := range owned {
@@ -247,8 +248,13 @@ func (inv *inventory[T, C]) fieldPath(id groupID) string {
 
 // selector returns the labels that select the pods of a role group, a role or, for the zero ID, the cluster.
 func (inv *inventory[T, C]) selector(id groupID) labels.Set {
-	set := labels.Set{nameLabel: inv.product.Name, instanceLabel: inv.owner.GetName(), roleLabel: id.role, groupLabel: id.name}
-	maps.DeleteFunc(set, func(_, value string) bool { return value == "" })
+	set := labels.Set{nameLabel: inv.product.Name, instanceLabel: inv.owner.GetName()}
+	if id.role != "" {
+		set[roleLabel] = id.role
+	}
+	if id.name != "" {
+		set[groupLabel] = id.name
+	}
 	return set
 }
 

@@ -25,14 +25,14 @@ type componentBuilder[T component.Owner, C Config] struct {
 	*builder[T, C]
 	component.Component
 
-	id           groupID // zero for components of the whole cluster
-	identity     labels.Set
+	id           groupID    // zero for components of the whole cluster
+	identity     labels.Set // nil until it is needed
 	workloadKey  object.Key
 	statusFields map[string]any // what its hooks report
 }
 
 func (b *builder[T, C]) newComponent(id groupID, name, conditionType string) *componentBuilder[T, C] {
-	return &componentBuilder[T, C]{builder: b, Component: component.Component{Name: name, Condition: conditionType}, id: id, identity: b.identityLabels(id, "")}
+	return &componentBuilder[T, C]{builder: b, Component: component.Component{Name: name, Condition: conditionType}, id: id}
 }
 
 // add adds an object that the builder may change.
@@ -41,7 +41,7 @@ func (c *componentBuilder[T, C]) add(obj object.Object) (*resource.Managed[objec
 	if err != nil {
 		return nil, err
 	}
-	return c.manage(prepared), nil
+	return c.manage(prepared, nil), nil
 }
 
 // addObjects adds copies of the product's own objects; it skips nil ones.
@@ -77,12 +77,18 @@ func (c *componentBuilder[T, C]) prepare(obj object.Object, check func(object.Ob
 	if err := c.reserveName(key); err != nil {
 		return preparedObject{}, err
 	}
-	obj.SetLabels(labels.Merge(c.inherited, obj.GetLabels()))
-	final, trace, err := c.overrideObject(key, obj, check)
-	if err == nil {
-		final.SetLabels(labels.Merge(final.GetLabels(), c.identity))
+	if len(c.inherited) > 0 {
+		obj.SetLabels(labels.Merge(c.inherited, obj.GetLabels()))
 	}
-	return preparedObject{final, key, trace}, err
+	final, trace, err := c.overrideObject(key, obj, check)
+	if err != nil {
+		return preparedObject{}, err
+	}
+	if c.identity == nil {
+		c.identity = c.identityLabels(c.id, "")
+	}
+	final.SetLabels(labels.Merge(final.GetLabels(), c.identity))
+	return preparedObject{final, key, trace}, nil
 }
 
 // preparedObject is an object as it will be applied.
@@ -116,10 +122,15 @@ func (c *componentBuilder[T, C]) isOfOtherComponent(live object.Object) bool {
 	return name != c.Name && name == component.NameOf(live)
 }
 
-// manage adds a resource that stays up to date while the role group is stopped. The traces are
-// those of the layers beneath the object overrides.
-func (c *componentBuilder[T, C]) manage(p preparedObject, traces ...merge.Trace) *resource.Managed[object.Object] {
-	managed := resource.Manage(p.obj).ExplainWith(slices.Concat(append(traces, p.trace)...))
+// manage adds a resource that stays up to date while the role group is stopped. The trace is that
+// of the layers beneath the object overrides; nil for none.
+func (c *componentBuilder[T, C]) manage(p preparedObject, trace func() merge.Trace) *resource.Managed[object.Object] {
+	managed := resource.Manage(p.obj).ExplainWith(func() merge.Trace {
+		if trace == nil {
+			return p.trace
+		}
+		return slices.Concat(trace(), p.trace)
+	})
 	if row, _ := builtinKinds.Lookup(p.key.GVK); c.Suspend && row.Suspend.How == "" {
 		managed.KeepReconciling()
 	}

@@ -54,7 +54,7 @@ func (g *groupBuilder[T, C]) foldConfig() error {
 		return toInvalidError(err)
 	}
 	common := config.Common()
-	g.group.Config, g.config, g.trace = config, *common.DeepCopy(), prefixTrace("config", trace)
+	g.group.Config, g.config, g.configTrace = config, *common.DeepCopy(), trace
 	return errors.Join(g.foldAffinity(layers), g.validateConfig())
 }
 
@@ -136,9 +136,9 @@ func affinityMembers(a *corev1.Affinity) []string {
 // findConfigField returns a field of config in the highest layer that sets something at or below it.
 func (g *groupBuilder[T, C]) findConfigField(field string) string {
 	layer := g.overrides[0].path + ".config"
-	for _, origin := range g.trace {
+	for _, origin := range g.configTrace {
 		last := origin.Settings[len(origin.Settings)-1].Layer
-		if strings.HasPrefix(strings.Join(origin.Path, ".")+".", "config."+field+".") && strings.HasPrefix(last, g.overrides[1].path) {
+		if strings.HasPrefix(last, g.overrides[1].path) && strings.HasPrefix(strings.Join(origin.Path, ".")+".", field+".") {
 			layer = last
 		}
 	}
@@ -184,17 +184,11 @@ func buildClaimTemplate(v DataVolume, r v1alpha1.Resources) corev1.PersistentVol
 	}
 }
 
-// prefixTrace puts the name of a source in front of every path.
+// prefixTrace returns the trace with the name of a source in front of every path.
 func prefixTrace(source string, trace merge.Trace) merge.Trace {
-	size := 0
-	for _, origin := range trace {
-		size += 1 + len(origin.Path)
-	}
-	paths := make([]string, 0, size)
+	trace = slices.Clone(trace)
 	for i := range trace {
-		start := len(paths)
-		paths = append(append(paths, source), trace[i].Path...)
-		trace[i].Path = slices.Clip(paths[start:])
+		trace[i].Path = append([]string{source}, trace[i].Path...)
 	}
 	return trace
 }

@@ -32,15 +32,16 @@ type groupBuilder[T component.Owner, C Config] struct {
 	group     *Group[C]       // the product's, which may change it
 
 	// What the stages have found so far.
-	config     v1alpha1.Config
-	affinity   *corev1.Affinity
-	image      Image
-	derived    Derived
-	files      []string                  // paths
-	sources    []corev1.VolumeProjection // of the config volume
-	reloadable []string                  // keys whose changes restart no pods
-	trace      merge.Trace               // of the workload
-	warnings   map[string]string         // about the workload, by reason
+	config         v1alpha1.Config
+	affinity       *corev1.Affinity
+	image          Image
+	derived        Derived
+	files          []string                  // paths
+	sources        []corev1.VolumeProjection // of the config volume
+	reloadable     []string                  // keys whose changes restart no pods
+	configTrace    merge.Trace
+	containerTrace merge.Trace       // of the environment and the arguments
+	warnings       map[string]string // about the workload, by reason
 
 	shipsLogs    bool // the pods have Vector and the log volume
 	logFiles     []configfile.File
@@ -103,24 +104,23 @@ func (g *groupBuilder[T, C]) addFiles() error {
 	if err != nil {
 		return err
 	}
-	files := map[string]configfile.File{}
-	for _, f := range slices.Concat(g.derived.Files, g.logFiles) {
+	files, derived := map[string]*configfile.File{}, slices.Concat(g.derived.Files, g.logFiles)
+	for i, f := range derived {
 		if _, twice := files[f.Path]; twice {
 			return errors.New("the product derives two files named " + f.Path)
 		}
-		files[f.Path] = f
+		files[f.Path] = &derived[i]
 	}
 	for path := range overrides {
-		if _, derived := files[path]; !derived {
-			files[path] = configfile.File{Path: path}
+		if files[path] == nil {
+			files[path] = &configfile.File{Path: path}
 		}
 	}
 	g.files = slices.Sorted(maps.Keys(files))
 	texts := map[string]string{}
-	var traces merge.Trace
 	for _, path := range g.files {
-		text, trace, fileErr := configfile.Render(files[path], overrides[path]...)
-		texts[path], traces, err = text, append(traces, prefixTrace(path, trace)...), errors.Join(err, toInvalidError(fileErr))
+		text, fileErr := configfile.RenderText(*files[path], overrides[path]...)
+		texts[path], err = text, errors.Join(err, toInvalidError(fileErr))
 	}
 	if err != nil {
 		return err
@@ -132,12 +132,18 @@ func (g *groupBuilder[T, C]) addFiles() error {
 	if err != nil {
 		return toInvalidError(err)
 	}
-	return g.addFileObjects(files, data, items, traces)
+	return g.addFileObjects(files, data, items, func() (all merge.Trace) {
+		for _, path := range g.files {
+			_, trace, _ := configfile.Render(*files[path], overrides[path]...) // it has succeeded above
+			all = append(all, prefixTrace(path, trace)...)
+		}
+		return all
+	})
 }
 
-func (g *groupBuilder[T, C]) addFileObjects(files map[string]configfile.File, data map[string]string, items []corev1.KeyToPath, trace merge.Trace) error {
+func (g *groupBuilder[T, C]) addFileObjects(files map[string]*configfile.File, data map[string]string, items []corev1.KeyToPath, trace func() merge.Trace) error {
 	name := corev1.LocalObjectReference{Name: g.objectName(g.id)}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name.Name}, Data: map[string][]byte{}}
+	secretData := map[string][]byte{}
 	var plain, sensitive []corev1.KeyToPath
 	for _, item := range items {
 		if files[item.Path].Reloadable {
@@ -147,13 +153,13 @@ func (g *groupBuilder[T, C]) addFileObjects(files map[string]configfile.File, da
 			plain = append(plain, item)
 			continue
 		}
-		sensitive, secret.Data[item.Key] = append(sensitive, item), []byte(data[item.Key])
+		sensitive, secretData[item.Key] = append(sensitive, item), []byte(data[item.Key])
 		delete(data, item.Key)
 	}
 	objects := []object.Object{&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name.Name}, Data: data}}
 	g.sources = []corev1.VolumeProjection{{ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: name, Items: omitPlainItems(plain)}}}
 	if len(sensitive) > 0 {
-		objects = append(objects, secret)
+		objects = append(objects, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name.Name}, Data: secretData})
 		g.sources = append(g.sources, corev1.VolumeProjection{Secret: &corev1.SecretProjection{LocalObjectReference: name, Items: omitPlainItems(sensitive)}})
 	}
 	for _, obj := range objects {

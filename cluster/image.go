@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/armature-go/armature/api/cluster/v1alpha1"
 	"github.com/armature-go/armature/condition"
+	"github.com/armature-go/armature/internal/valid"
 )
 
 // Image is the resolved image of a role.
@@ -21,11 +21,11 @@ type Image struct {
 }
 
 var (
-	repoSyntax       = regexp.MustCompile(`^[A-Za-z0-9\[][A-Za-z0-9._:\]-]*(/[a-z0-9]([a-z0-9._-]*[a-z0-9])?)*$`)
-	tagSyntax        = regexp.MustCompile(`^\w[\w.-]*$`)
-	tagSuffixSyntax  = regexp.MustCompile(`^[\w.-]*$`)
-	digestSyntax     = regexp.MustCompile(`^(sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})?$`)
-	pullPolicySyntax = regexp.MustCompile(`^(Always|Never|IfNotPresent)$`)
+	isRepo       = valid.Matching(`^[A-Za-z0-9\[][A-Za-z0-9._:\]-]*(/[a-z0-9]([a-z0-9._-]*[a-z0-9])?)*$`)
+	isTag        = valid.Matching(`^\w[\w.-]*$`)
+	isTagSuffix  = valid.Matching(`^[\w.-]*$`)
+	isDigest     = valid.Matching(`^(sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})?$`)
+	isPullPolicy = valid.Matching(`^(Always|Never|IfNotPresent)$`)
 )
 
 const maxTag = 128
@@ -49,7 +49,7 @@ func overlayImage(below, above v1alpha1.Image) v1alpha1.Image {
 func (o *Operator[T, C]) resolveImage(role, user v1alpha1.Image) (Image, error) {
 	spec := overlayImage(overlayImage(o.product.Image, role), user)
 	image := Image{PullPolicy: cmp.Or(corev1.PullPolicy(spec.PullPolicy), corev1.PullIfNotPresent), PullSecret: spec.PullSecretName}
-	err := checkImageField("pullPolicy", string(image.PullPolicy), pullPolicySyntax, "Always, Never or IfNotPresent")
+	err := checkImageField("pullPolicy", string(image.PullPolicy), isPullPolicy, "Always, Never or IfNotPresent")
 	switch {
 	case o.product.ResolvesImages:
 		image.Reference = user.Custom
@@ -69,14 +69,14 @@ func (o *Operator[T, C]) resolveImage(role, user v1alpha1.Image) (Image, error) 
 		image.Reference += "@" + spec.Digest
 	}
 	return image, errors.Join(err,
-		checkImageField("repo", spec.Repo, repoSyntax, "a registry and a path, such as example.com/team"),
-		checkImageField("productVersion", spec.ProductVersion, tagSyntax, "a version of letters, digits, dots and hyphens"),
-		checkImageField("kubedoopVersion", spec.KubedoopVersion, tagSuffixSyntax, "a version of letters, digits, dots and hyphens"),
-		checkImageField("digest", spec.Digest, digestSyntax, "sha256: and 64 hexadecimal digits"))
+		checkImageField("repo", spec.Repo, isRepo, "a registry and a path, such as example.com/team"),
+		checkImageField("productVersion", spec.ProductVersion, isTag, "a version of letters, digits, dots and hyphens"),
+		checkImageField("kubedoopVersion", spec.KubedoopVersion, isTagSuffix, "a version of letters, digits, dots and hyphens"),
+		checkImageField("digest", spec.Digest, isDigest, "sha256: and 64 hexadecimal digits"))
 }
 
-func checkImageField(name, value string, syntax *regexp.Regexp, wanted string) error {
-	if syntax.MatchString(value) {
+func checkImageField(name, value string, isValid func(string) bool, wanted string) error {
+	if isValid(value) {
 		return nil
 	}
 	problem := fmt.Sprintf("%q, from this field or the operator's defaults, is not valid", value)

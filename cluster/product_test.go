@@ -157,7 +157,7 @@ func TestTraceNamesLayers(t *testing.T) {
 		role:  "config: {mode: role, logging: {containers: {store: {console: {level: WARN}}}}}, envOverrides: {Z: role}, cliOverrides: [a]",
 		group: "config: {logging: {containers: {store: {console: {}}}}}, configOverrides: {db.properties: {mode: group}}, " + podSpec("hostname: h"), spec: patchSet("minReadySeconds: 2"),
 	}).declarations(t) {
-		for _, origin := range d.Layers {
+		for _, origin := range layersOf(d) {
 			fmt.Fprintln(&trace, merge.FormatPath(origin.Path), origin.Settings)
 		}
 	}
@@ -189,7 +189,7 @@ func TestSensitiveValuesStayInSecrets(t *testing.T) {
 		}
 		public := sim.Transcript()
 		for _, d := range in.declarations(t) {
-			public += toJSON([]any{d.Object, d.Layers, d.Warnings}) // a Secret has it in base64
+			public += toJSON([]any{d.Object, layersOf(d), d.Warnings}) // a Secret has it in base64
 		}
 		if strings.Contains(public, "canary") {
 			t.Errorf("the value shows in %s", public)
@@ -280,4 +280,11 @@ func FuzzSpec(f *testing.F) {
 			t.Errorf("an update that changes nothing is refused: %v", errs)
 		}
 	})
+}
+
+func layersOf(d resource.Declaration) merge.Trace {
+	if d.Layers == nil {
+		return nil
+	}
+	return d.Layers()
 }

@@ -100,7 +100,7 @@ func (c *componentBuilder[T, C]) addGeneratedSecret(s GeneratedSecret) error {
 			return nil
 		}
 	}
-	c.manage(prepared).GenerateOnce(s.Values...)
+	c.manage(prepared, nil).GenerateOnce(s.Values...)
 	return nil
 }
 

@@ -69,7 +69,9 @@ func (g *groupBuilder[T, C]) addWorkload() error {
 	if err != nil {
 		return err
 	}
-	managed := g.manage(prepared, g.trace, prefixTrace("pod", podTrace))
+	managed := g.manage(prepared, func() merge.Trace {
+		return slices.Concat(prefixTrace("config", g.configTrace), g.containerTrace, prefixTrace("pod", podTrace))
+	})
 	for reason, message := range g.warnings {
 		managed.Warn(reason, message)
 	}
@@ -188,7 +190,7 @@ func (g *groupBuilder[T, C]) buildTemplate(mainName string) (*corev1.PodTemplate
 	}
 	env, trace, err := foldEnv(main.Env, g.derived.Env, g.overrides)
 	args, argsTrace := foldArgs(main.Args, g.overrides)
-	main.Env, main.Args, g.trace = env, args, slices.Concat(g.trace, trace, argsTrace)
+	main.Env, main.Args, g.containerTrace = env, args, append(trace, argsTrace...)
 	template.Spec.Containers = append([]corev1.Container{*main}, template.Spec.Containers...)
 	err = cmp.Or(err, g.injectSidecars(template), g.mountLogs(template))
 	for _, containers := range [][]corev1.Container{template.Spec.InitContainers, template.Spec.Containers} {

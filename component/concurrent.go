@@ -55,12 +55,12 @@ func (p *pass) canOverlapRequests() bool {
 
 func (p *pass) canRunTogether(c *Component) bool {
 	return c.Independent && c.Err == nil && len(c.prerequisites()) == 0 && p.canOverlapRequests() && !p.hasStarted(*c) &&
-		!slices.ContainsFunc(c.Resources, func(r Resource) bool { return !isSelfContained(r.Declaration()) })
+		!slices.ContainsFunc(c.Resources, func(r Resource) bool { return !isSelfContained(&declare(p.env.Scheme, r).declaration) })
 }
 
 // isSelfContained reports whether a resource is applied without changing the owner, reading other objects or
 // calling the author's code.
-func isSelfContained(d resource.Declaration) bool {
+func isSelfContained(d *resource.Declaration) bool {
 	return d.Mode == resource.ModeManage && d.Ownership == object.Controlled && d.Drain == nil && len(d.GenerateOnce) == 0 && !d.RestartOnConfigChange
 }
 
@@ -109,7 +109,7 @@ func (r *componentRun) createIndependent(ctx context.Context, entries []entry) {
 	var wg sync.WaitGroup
 	for i := range n {
 		e := &entries[i]
-		options := e.applyOptions(p.env)
+		options := e.applyOptions(&p.env)
 		options.Tree, options.Digest, e.applied = e.tree, e.digest, &applied{}
 		options.Secrets.AddSecret(e.rendered)
 		wg.Go(func() {

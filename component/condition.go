@@ -96,6 +96,9 @@ func isObjectReason(reason condition.Reason) bool {
 // filterParticipating leaves out auxiliary objects, except for those that are blocked or cannot be
 // judged.
 func filterParticipating(findings []finding) []finding {
+	if !slices.ContainsFunc(findings, func(f finding) bool { return f.Auxiliary }) {
+		return findings
+	}
 	var kept []finding
 	for _, f := range findings {
 		row, _ := condition.Lookup(f.Reason)

@@ -90,7 +90,7 @@ func (r *componentRun) hashConfig(ctx context.Context, e entry, spec *corev1.Pod
 		counts := func(name string) bool {
 			return (ref.Keys == nil || slices.Contains(ref.Keys, name)) && (e.RestartsFor == nil || e.RestartsFor(ref.Kind, ref.Name, name))
 		}
-		if changesValues(r.pass.appliedConfig[key].Plan, counts) {
+		if changesValues(r.pass.appliedConfig[key].plan, counts) {
 			return "(known after " + key.Short() + " is applied)", nil
 		}
 		live, err := r.readConfig(ctx, e, key)
@@ -141,7 +141,7 @@ func (r *componentRun) readConfig(ctx context.Context, workload entry, key objec
 	invalid := func(problem, fix string) error {
 		return &condition.InvalidError{Field: workload.key.Short(), Problem: "it restarts when " + key.Short() + " changes, " + problem, Fix: fix}
 	}
-	switch applied := r.pass.appliedConfig[key].Live; {
+	switch applied := r.pass.appliedConfig[key].live; {
 	case !object.IsNil(applied):
 		return applied, nil
 	case r.pass.isManagedAfter(key, workload.key):
@@ -165,27 +165,32 @@ func (p *pass) isManagedAfter(later, earlier object.Key) bool {
 			continue
 		}
 		for _, res := range c.Resources {
-			e := entry{Declaration: res.Declaration()}
-			key, _ := object.KeyOf(p.env.Scheme, e.Object) // the components are validated
-			if key == later && e.isWanted() {
+			e := declare(p.env.Scheme, res).newEntry()
+			if e.key == later && e.isWanted() {
 				return passed
 			}
-			passed = passed || key == earlier && e.isWanted()
+			passed = passed || e.key == earlier && e.isWanted()
 		}
 	}
 	return false
 }
 
+// appliedConfig is the result of applying a ConfigMap or Secret.
+type appliedConfig struct {
+	live object.Object
+	plan *apply.Plan // nil unless the pass is a plan
+}
+
 // rememberConfig keeps the result of an apply if pods can read the object.
 func (p *pass) rememberConfig(key object.Key, res apply.Result) {
-	if p.appliedConfig != nil && key.GVK.Group == corev1.GroupName {
-		p.appliedConfig[key] = res
+	if p.appliedConfig != nil && key.GVK.Group == corev1.GroupName && (key.GVK.Kind == "ConfigMap" || key.GVK.Kind == "Secret") {
+		p.appliedConfig[key] = appliedConfig{res.Live, res.Plan}
 	}
 }
 
 // restartsOnConfigChange reports whether a resource of the component has that option.
-func restartsOnConfigChange(c Component) bool {
-	return c.Err == nil && slices.ContainsFunc(c.Resources, func(r Resource) bool { return r.Declaration().RestartOnConfigChange })
+func (p *pass) restartsOnConfigChange(c Component) bool {
+	return c.Err == nil && slices.ContainsFunc(c.Resources, func(r Resource) bool { return declare(p.env.Scheme, r).declaration.RestartOnConfigChange })
 }
 
 // writeValues writes the values that count to a hash. The UID of a Secret salts its

@@ -81,12 +81,14 @@ func (r *componentRun) prepare(e *entry) (err error) {
 		p.skipApply(e)
 		return nil
 	}
-	if e.rendered, err = e.render(); err != nil {
+	if applier != nil && e.isBaseline { // other appliers may keep or change what they get
+		e.rendered = e.Object
+	} else if e.rendered, err = e.render(); err != nil {
 		return nil //nolint:nilerr // it counts when the resource has its turn
 	}
 	if applier != nil {
 		var unchanged bool
-		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, live, e.applyOptions(p.env))
+		e.digest, unchanged = applier.IsUnchanged(p.owner, r.component.Name, e.rendered, live, e.applyOptions(&p.env))
 		if unchanged && isUnstructured(e.rendered) == isUnstructured(live) {
 			p.skipApply(e)
 			return nil
@@ -156,7 +158,7 @@ type visited struct {
 // those after it, except for independent ones. The pass still looks at the existing objects that
 // it holds back, so that their state stays visible.
 func (r *componentRun) reconcileResources(ctx context.Context) visited {
-	var w visited
+	w := visited{states: slices.Grow([]State(nil), len(r.entries))}
 	holder := "" // the object that holds back the following ones
 	for i := range r.entries {
 		r.createIndependent(ctx, r.entries[i:])
@@ -309,7 +311,7 @@ func (r *componentRun) applyResource(ctx context.Context, e entry) (object.Objec
 	if err := r.ensureFinalizer(ctx, e); err != nil {
 		return nil, "", err
 	}
-	options := e.applyOptions(r.pass.env)
+	options := e.applyOptions(&r.pass.env)
 	options.Tree, options.Digest = e.tree, e.digest
 	res, err := r.applyObject(ctx, e, desired, options)
 	if err != nil {
@@ -451,12 +453,18 @@ func (r *componentRun) checkHealth(e entry, live object.Object, op object.Op) (*
 		return nil, &ruleError{key: e.key, reason: state.Reason, text: state.Message}
 	}
 	f := &finding{live: live, State: State{Key: e.key, Reason: state.Reason, Message: state.Message, Auxiliary: e.Participation == resource.Auxiliary}}
-	if grade := e.Grace; grade != nil {
+	if grade := graceRule(e, k); grade != nil {
 		f.grace = func() kind.State { return grade(live) }
-	} else if k.Grace != nil {
-		f.grace = func() kind.State { return k.Grace(live) }
 	}
 	return f, nil
+}
+
+// graceRule returns the rule of the resource, or else of its kind; nil if neither has one.
+func graceRule(e entry, k kind.Kind) func(object.Object) kind.State {
+	if e.Grace != nil {
+		return e.Grace
+	}
+	return k.Grace
 }
 
 // ruleError says why a rule cannot judge an object.

@@ -2,27 +2,22 @@ package component
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 )
 
-// conditionTypePattern is what the schema of metav1.Condition demands of a type; the API server
-// refuses the whole status otherwise.
-var conditionTypePattern = regexp.MustCompile(`^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$`)
-
-// maxConditionTypeBytes is how many bytes it may have.
-const maxConditionTypeBytes = 316
-
 // checkCycles finds components that wait for each other, for themselves, or for Ready, which waits
 // for all: none of them would ever start. A component whose gate is off waits for nothing.
 func (v *validator) checkCycles(components []Component) {
-	w := dependencyGraph{validator: v, labels: map[string]string{}, dependsOn: map[string][]string{}, visited: map[string]bool{}}
+	if !slices.ContainsFunc(components, func(c Component) bool { return len(c.prerequisites()) > 0 }) {
+		return
+	}
+	w := dependencyGraph{validator: v, indexes: map[string]int{}, components: components, dependsOn: map[string][]string{}, visited: map[string]bool{}}
 	for i, c := range components {
 		if on, err := c.Gate.Enabled(); err == nil && !on {
 			continue
 		}
-		w.labels[c.Condition] = componentLabel(i, c)
+		w.indexes[c.Condition] = i
 		for n, pre := range c.prerequisites() {
 			switch upon, ok := awaitedCondition(pre); {
 			case ok && upon == Ready:
@@ -41,9 +36,10 @@ func (v *validator) checkCycles(components []Component) {
 type dependencyGraph struct {
 	*validator
 
-	labels    map[string]string // how problems name them
-	dependsOn map[string][]string
-	visited   map[string]bool
+	components []Component
+	indexes    map[string]int
+	dependsOn  map[string][]string
+	visited    map[string]bool
 }
 
 // findCycle follows the dependencies of a condition, and reports a path that leads back to where
@@ -51,7 +47,7 @@ type dependencyGraph struct {
 func (w *dependencyGraph) findCycle(path []string, at string) {
 	if begin := slices.Index(path, at); begin >= 0 {
 		circle := append(slices.Clone(path[begin:]), at)
-		w.addProblem(w.labels[at], "it waits for itself: "+strings.Join(circle, " after "), "take one of the prerequisites away")
+		w.addProblem(componentLabel(w.indexes[at], w.components[w.indexes[at]]), "it waits for itself: "+strings.Join(circle, " after "), "take one of the prerequisites away")
 		return
 	}
 	if w.visited[at] {

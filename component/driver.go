@@ -134,6 +134,7 @@ func (r *componentRun) convergeDriver(ctx context.Context, e entry) (*finding, e
 	if len(e.Writes) > 0 {
 		r.pass.env.Inputs = "" // later objects depend on data that has no version
 	}
+	e.Declaration = new(*e.Declaration)
 	e.Health = func(object.Object, object.Op) kind.State { return outcome.State }
 	e.Grace = func(object.Object) kind.State { return kind.State{Reason: condition.Degraded} }
 	return r.checkHealth(e, nil, outcome.Op)

@@ -170,13 +170,13 @@ func previewResource(scheme *runtime.Scheme, r Resource, render func(entry) (obj
 	if r == nil {
 		return nil, errors.New("it is nil")
 	}
-	e := entry{Declaration: r.Declaration().Resolve()}
+	d := declare(scheme, r)
+	e := d.newEntry()
 	if e.Mode != resource.ModeManage {
 		return nil, nil //nolint:nilnil // it is not applied
 	}
-	var err error
-	if e.key, err = object.KeyOf(scheme, e.Object); err != nil {
-		return nil, err
+	if d.keyErr != nil {
+		return nil, d.keyErr
 	}
 	if on, err := e.Gate.Enabled(); err != nil || !on {
 		return nil, err

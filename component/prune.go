@@ -20,21 +20,8 @@ func (p *pass) prune(ctx context.Context, components []Component, to *Result) er
 		}
 		after = append(after, r.appliedAfter...)
 	}
-	unlisted := maps.Clone(p.owned)
-	for _, c := range components {
-		for _, r := range c.Resources {
-			key, err := object.KeyOf(p.env.Scheme, r.Declaration().Object)
-			if err != nil {
-				return err
-			}
-			delete(unlisted, key)
-			for _, applied := range drivenObjects(r) {
-				delete(unlisted, applied)
-			}
-		}
-	}
 	var errs []error
-	for _, key := range slices.SortedFunc(maps.Keys(unlisted), func(a, b object.Key) int { return strings.Compare(a.String(), b.String()) }) {
+	for _, key := range p.findUndeclared(components) {
 		res, err := p.env.Applier.Delete(ctx, p.owner, p.owned[key])
 		to.RequeueAfter = shorterDelay(to.RequeueAfter, res.RequeueAfter)
 		for _, note := range res.Notes {
@@ -50,10 +37,20 @@ func (p *pass) prune(ctx context.Context, components []Component, to *Result) er
 	return errors.Join(errs...)
 }
 
-// drivenObjects returns the objects that the driver of a resource applies itself.
-func drivenObjects(r Resource) []object.Key {
-	if d, ok := r.(*Driven); ok {
-		return d.Objects
+// findUndeclared returns the owner's objects that no resource declares and no driver applies, sorted.
+func (p *pass) findUndeclared(components []Component) []object.Key {
+	undeclared := maps.Clone(p.owned)
+	for _, c := range components {
+		for _, r := range c.Resources {
+			d := declare(p.env.Scheme, r)
+			delete(undeclared, d.key)
+			if d.driven == nil {
+				continue
+			}
+			for _, applied := range d.driven.Objects {
+				delete(undeclared, applied)
+			}
+		}
 	}
-	return nil
+	return slices.SortedFunc(maps.Keys(undeclared), func(a, b object.Key) int { return strings.Compare(a.String(), b.String()) })
 }

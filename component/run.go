@@ -33,7 +33,7 @@ func Run(ctx context.Context, env Env, owner Owner, components []Component) Resu
 func (p *pass) runComponents(ctx context.Context, components []Component) Result {
 	p.env = p.env.withDefaults()
 	env, owner := p.env, p.owner
-	components = cacheDeclarations(components)
+	components = cacheDeclarations(env.Scheme, components)
 	if err := Validate(env, owner, components); err != nil {
 		return Failed(env, owner, err)
 	}
@@ -41,10 +41,10 @@ func (p *pass) runComponents(ctx context.Context, components []Component) Result
 		return Failed(env, owner, err)
 	}
 	p.components = components
-	if slices.ContainsFunc(components, restartsOnConfigChange) {
-		p.appliedConfig = map[object.Key]apply.Result{}
+	if slices.ContainsFunc(components, p.restartsOnConfigChange) {
+		p.appliedConfig = map[object.Key]appliedConfig{}
 	}
-	var res Result
+	res := Result{Reports: slices.Grow([]Report(nil), len(components))}
 	for c, report := range p.runInOrder(ctx) {
 		if p.readOnly {
 			previous, _ := condition.Find(*owner.Conditions(), c.Condition)
@@ -99,9 +99,9 @@ func Failed(env Env, owner Owner, err error) Result {
 }
 
 func aggregateReady(owner Owner, components []Component, notes []Note) metav1.Condition {
-	var parts []condition.Part
-	for _, c := range components {
-		parts = append(parts, condition.Part{Name: c.Name, Condition: c.Condition, Optional: c.Optional})
+	parts := make([]condition.Part, len(components))
+	for i, c := range components {
+		parts[i] = condition.Part{Name: c.Name, Condition: c.Condition, Optional: c.Optional}
 	}
 	c := condition.Aggregate(Ready, owner.GetGeneration(), *owner.Conditions(), parts...)
 	c.Message = appendNotes(c.Message, notes)
@@ -127,9 +127,9 @@ type pass struct {
 	owned map[object.Key]object.Object // the owner's objects in the cluster; they belong to the cache, so change only copies, see liveCopy
 
 	components    []Component
-	readOnly      bool                        // see [Assess]
-	appliedConfig map[object.Key]apply.Result // ConfigMaps and Secrets that the pass has applied; nil if no workload restarts with them
-	statusFields  map[string]string           // field of the owner's status → component that reports it
+	readOnly      bool                         // see [Assess]
+	appliedConfig map[object.Key]appliedConfig // ConfigMaps and Secrets that the pass has applied; nil if no workload restarts with them
+	statusFields  map[string]string            // field of the owner's status → component that reports it
 
 	turn *sync.Mutex // held by the one component that runs while others wait for the server; nil unless several run together
 
@@ -154,14 +154,15 @@ func (p *pass) liveCopy(key object.Key) (object.Object, error) {
 
 // entry is a resource with its identity.
 type entry struct {
-	resource.Declaration
+	*resource.Declaration
 
-	key      object.Key
-	rendered object.Object  // the desired object, if it was rendered before the first write; else nil
-	tree     map[string]any // of rendered
-	digest   string         // of rendered, for the applier
-	applied  *applied       // nil unless the result of the apply is known before the resource has its turn
-	driven   *Driven        // nil for an object
+	key        object.Key
+	isBaseline bool
+	rendered   object.Object  // the desired object, if it was rendered before the first write; else nil. It may be the baseline, so never change it
+	tree       map[string]any // of rendered
+	digest     string         // of rendered, for the applier
+	applied    *applied       // nil unless the result of the apply is known before the resource has its turn
+	driven     *Driven        // nil for an object
 }
 
 // runComponent takes one component through the pass. It reports a panic in the component's code as
@@ -255,22 +256,19 @@ type componentRun struct {
 func (r *componentRun) reconcile(ctx context.Context) {
 	r.entries = make([]entry, 0, len(r.component.Resources))
 	for _, res := range r.component.Resources {
-		d := res.Declaration()
-		key, err := object.KeyOf(r.pass.env.Scheme, d.Object)
-		if err != nil {
-			r.fail(err)
+		d := declare(r.pass.env.Scheme, res)
+		if d.keyErr != nil {
+			r.fail(d.keyErr)
 			return
 		}
-		driven, _ := res.(*Driven)
-		r.entries = append(r.entries, entry{Declaration: d, key: key, driven: driven})
-		for _, reason := range slices.Sorted(maps.Keys(d.Warnings)) {
-			r.report.Notes = append(r.report.Notes, Note{apply.Note{Reason: reason, Message: d.Warnings[reason]}, key})
-		}
-		for _, cell := range d.Writes {
+		e := d.newEntry()
+		r.entries = append(r.entries, e)
+		r.addWarnings(e)
+		for _, cell := range e.Writes {
 			cell.Clear()
 			r.pass.env.Revision = "" // it does not cover data, which any mutation from here on may read
 		}
-		d.AddSecrets(r.pass.env.Secrets) // also of cells that no resource sets
+		e.AddSecrets(r.pass.env.Secrets) // also of cells that no resource sets
 	}
 	if r.pass.readOnly {
 		r.assessExisting(ctx)
@@ -301,6 +299,15 @@ func (r *componentRun) reconcile(ctx context.Context) {
 		r.suspend(ctx)
 	} else {
 		r.converge(ctx)
+	}
+}
+
+func (r *componentRun) addWarnings(e entry) {
+	if len(e.Warnings) == 0 {
+		return
+	}
+	for _, reason := range slices.Sorted(maps.Keys(e.Warnings)) {
+		r.report.Notes = append(r.report.Notes, Note{apply.Note{Reason: reason, Message: e.Warnings[reason]}, e.key})
 	}
 }
 
@@ -408,7 +415,7 @@ func (e entry) render() (object.Object, error) {
 }
 
 // applyOptions returns how to apply the object.
-func (e entry) applyOptions(env Env) object.ApplyOptions {
+func (e entry) applyOptions(env *Env) object.ApplyOptions {
 	options := object.ApplyOptions{Inputs: env.Inputs, Revision: env.Revision, Ownership: e.Ownership, Yield: e.Yield, Ignore: e.Ignore, ReplaceList: e.ReplaceList, Recreate: e.Recreate, GrowStorage: e.GrowStorage, DrainBeforeDelete: e.Drain != nil, Secrets: env.Secrets}
 	options.WaitForClaims = kind.ClaimTemplates(e.key.GVK.GroupKind()) != nil && e.Ownership != object.Shared && slices.Contains(env.Owns, claimKind)
 	for _, s := range e.GenerateOnce {

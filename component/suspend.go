@@ -244,7 +244,7 @@ func (r *componentRun) applySuspended(ctx context.Context, e entry, rule kind.Su
 	if err != nil {
 		return nil, err
 	}
-	options := e.applyOptions(r.pass.env)
+	options := e.applyOptions(&r.pass.env)
 	options.Suspended = rule.Mutate != nil // an object that suspension does not change is applied as before
 	res, err := r.applyObject(ctx, e, desired, options)
 	if err != nil {

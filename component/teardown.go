@@ -69,13 +69,8 @@ func (p *pass) objectsToDrain(c Component) []entry {
 		if res == nil {
 			continue
 		}
-		e := entry{Declaration: res.Declaration()}
-		e.driven, _ = res.(*Driven)
-		if !e.needsFinalizer() || object.IsNil(e.Object) {
-			continue
-		}
-		var err error
-		if e.key, err = object.KeyOf(p.env.Scheme, e.Object); err == nil && (e.driven != nil || p.owned[e.key] != nil) {
+		d := declare(p.env.Scheme, res)
+		if e := d.newEntry(); d.keyErr == nil && e.needsFinalizer() && (e.driven != nil || p.owned[e.key] != nil) {
 			all = append(all, e)
 		}
 	}

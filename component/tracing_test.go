@@ -82,7 +82,7 @@ component bad component="bad" reason="Error" Error: component "bad": the code of
 func TestNotToTraceCostsNothing(t *testing.T) {
 	c := newCluster(t)
 	r := &componentRun{pass: &pass{env: c.env(noon)}}
-	e := entry{Declaration: resource.Manage(config("a")).Declaration()}
+	e := entry{Declaration: new(resource.Manage(config("a")).Declaration())}
 	ctx := t.Context()
 	if n := testing.AllocsPerRun(100, func() {
 		under, span := startSpan(ctx, "component", spanComponent.String("web"))

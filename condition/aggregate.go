@@ -47,7 +47,8 @@ func Aggregate(typ string, generation int64, conditions []metav1.Condition, part
 	if len(parts) == 0 {
 		return out
 	}
-	var all, deciding, open []metav1.Condition // all parts, those that decide, and those of them that are not True
+	all, deciding := make([]metav1.Condition, 0, len(parts)), make([]metav1.Condition, 0, len(parts))
+	var open []metav1.Condition // those that decide and are not True
 	var said []string
 	spare := slices.ContainsFunc(parts, func(p Part) bool { return !p.Optional })
 	for _, p := range parts {

@@ -37,7 +37,7 @@ type pass struct {
 
 	name         types.NamespacedName
 	owner        component.Owner // the pass changes its conditions
-	original     component.Owner // as it was before
+	original     component.Owner // as it was before; its maps and lists may be those of the cache
 	state        *ownerState
 	access       *access
 	env          component.Env // restricted to what the controller may use, and without an observer
@@ -52,13 +52,15 @@ type pass struct {
 }
 
 func (r *reconciler) newPass(name types.NamespacedName, cached component.Owner) (*pass, error) {
+	cached.GetObjectKind().SetGroupVersionKind(r.spec.GVK)
 	owner, ok := cached.DeepCopyObject().(component.Owner)
 	if !ok {
 		return nil, fmt.Errorf("copying %T: its DeepCopyObject returns another type", cached)
 	}
-	owner.GetObjectKind().SetGroupVersionKind(r.spec.GVK)
 	p := &pass{reconciler: r, name: name, owner: owner, startEpoch: r.epoch.Load(), state: r.stateOf(name, owner), access: r.access.Load(), env: r.env}
-	p.original, _ = owner.DeepCopyObject().(component.Owner) // as above
+	if p.original = cached; p.state.writtenStatus != nil {
+		p.original, _ = owner.DeepCopyObject().(component.Owner) // as above
+	}
 	p.env.Owns, p.env.Reads, p.env.Secrets = p.access.owns, slices.Concat(r.env.Reads, p.access.unserved), &p.state.secrets
 	p.reads = &factReads{watches: r.watches, owner: name, reads: map[watchTarget]bool{}, access: p.access, applier: r.applier}
 	p.env.DriverCache, p.env.Go, p.pausedBy = &p.state.driverCache, p.runInBackground, r.spec.PausedBy(owner)

@@ -180,7 +180,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
 }
 
-// readOwner returns the cache's own copy of an owner, which must not be changed. It returns nil
+// readOwner returns a shallow copy of an owner, whose maps and lists must not be changed. It returns nil
 // and forgets the owner if it does not exist.
 func (r *reconciler) readOwner(ctx context.Context, name types.NamespacedName) (component.Owner, error) {
 	owner := r.spec.NewOwner()

@@ -184,7 +184,8 @@ func (p *pass) lastOwnStatus() (*sentStatus, error) {
 
 // desiredStatus returns the status after a pass, without the fields that components report.
 func (p *pass) desiredStatus(res component.Result, lastSent *sentStatus) *runtimeStatus {
-	s := &runtimeStatus{Conditions: append([]metav1.Condition{res.Ready}, p.ownStatus.Conditions...)}
+	s := &runtimeStatus{Conditions: make([]metav1.Condition, 0, 1+len(p.ownStatus.Conditions)+len(res.Reports))}
+	s.Conditions = append(append(s.Conditions, res.Ready), p.ownStatus.Conditions...)
 	if res.Reports == nil { // no component ran
 		for _, t := range lastSent.conditionTypes {
 			if c, ok := condition.Find(*p.original.Conditions(), t); ok && p.isComponentCondition(t) {

@@ -37,7 +37,7 @@ type Managed[T object.Object] struct {
 	blockIfNotServed              bool
 	generators                    []Generator
 	warnings                      map[string]string
-	layers                        merge.Trace
+	layers                        func() merge.Trace
 	restartsFor                   func(kind, name, key string) bool
 	strict                        bool
 	drains                        []func(T, time.Time) error
@@ -168,6 +168,18 @@ func (m *Managed[T]) Declaration() Declaration {
 		d.Overlaps = m.Overlaps
 	}
 	return d.Resolve()
+}
+
+// IsBaseline reports whether a resource renders nothing but a copy of its baseline, so that a caller
+// which only reads the result can do without that copy.
+func IsBaseline(r Resource) bool {
+	m, ok := r.(interface{ rendersBaseline(as Resource) bool })
+	return ok && m.rendersBaseline(r)
+}
+
+// rendersBaseline is false for a type that embeds the resource, since that may replace Render.
+func (m *Managed[T]) rendersBaseline(as Resource) bool {
+	return m != nil && as == Resource(m) && len(m.mutations) == 0
 }
 
 func (m *Managed[T]) guard() error {

@@ -406,3 +406,25 @@ func TestOriginNamesTheStep(t *testing.T) {
 		}
 	}
 }
+
+// embedding could replace the Render of its resource.
+type embedding struct {
+	*resource.Managed[*corev1.ConfigMap]
+}
+
+func TestIsBaseline(t *testing.T) {
+	plain := func() *resource.Managed[*corev1.ConfigMap] { return resource.Manage(&corev1.ConfigMap{}) }
+	for name, c := range map[string]struct {
+		resource resource.Resource
+		want     bool
+	}{
+		"plain":    {plain().Independent(), true},
+		"mutated":  {plain().Mutate("m", feature.Always(), func(*corev1.ConfigMap) error { return nil }), false},
+		"embedded": {embedding{plain()}, false},
+		"removed":  {resource.Remove(&corev1.ConfigMap{}), false},
+	} {
+		if got := resource.IsBaseline(c.resource); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -77,8 +77,9 @@ func (m *Managed[T]) Warn(reason, message string) *Managed[T] {
 }
 
 // ExplainWith lets the command explain say which layers of configuration went into the object. The
-// first element of each path names a source, such as a file; users ask for source:key.
-func (m *Managed[T]) ExplainWith(layers merge.Trace) *Managed[T] {
+// first element of each path names a source, such as a file; users ask for source:key. Passes do
+// not call the function.
+func (m *Managed[T]) ExplainWith(layers func() merge.Trace) *Managed[T] {
 	m.layers = layers
 	return m
 }

@@ -80,9 +80,9 @@ type Declaration struct {
 	Mutations                []Mutation
 	Problems                 []string          // mistakes in the declaration itself
 	Warnings                 map[string]string // messages for the user, by reason
-	Layers                   merge.Trace       // where its configuration comes from
 
 	RestartsFor func(kind, name, key string) bool // selects the values that count for RestartOnConfigChange; nil means all
+	Layers      func() merge.Trace                // returns where its configuration comes from; nil if that is not known
 
 	// Deprecated: use ReplaceList.
 	Whole []object.Path

@@ -293,6 +293,9 @@ func FuzzOverride(f *testing.F) {
 func checkStable(t *testing.T, file File, override Override) {
 	t.Helper()
 	first, _, err := Render(file, override)
+	if text, textErr := RenderText(file, override); text != first || fmt.Sprint(textErr) != fmt.Sprint(err) {
+		t.Fatalf("without a trace the result is %q, %v; want %q, %v", text, textErr, first, err)
+	}
 	if _, refused := errors.AsType[*Error](err); refused || len(first) > maxTOMLText {
 		return
 	}

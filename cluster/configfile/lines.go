@@ -53,10 +53,12 @@ func (d *document) removeLines(isRemoved func(string) bool) {
 }
 
 func (d *document) addLines(lines []string) {
+	if d.lines = append(d.lines, lines...); d.untraced {
+		return
+	}
 	for _, line := range lines {
 		d.record([]string{line}, line)
 	}
-	d.lines = append(d.lines, lines...)
 }
 
 var lineEndReplacer = strings.NewReplacer("\r\n", "\n", "\r", "\n")

@@ -15,7 +15,7 @@ import (
 // In the trace, a list is one value, a line's path is the line itself, and text that is not split
 // into keys has the empty path. A sensitive list of lines has no trace.
 func Render(file File, overrides ...Override) (string, merge.Trace, error) {
-	d := &document{format: defaultSuffixes.FindFormat(file), sensitive: file.Sensitive, layer: ProductLayer}
+	d := newDocument(file)
 	text, err := d.render(file, overrides)
 	if err != nil {
 		refusal := toError(err)
@@ -25,12 +25,28 @@ func Render(file File, overrides ...Override) (string, merge.Trace, error) {
 	return text, d.buildTrace(), nil
 }
 
+// RenderText is [Render] without the trace, which takes half of the time.
+func RenderText(file File, overrides ...Override) (string, error) {
+	d := newDocument(file)
+	d.untraced = true
+	text, err := d.render(file, overrides)
+	if err != nil { // only the trace knows its layer
+		text, _, err = Render(file, overrides...)
+	}
+	return text, err
+}
+
+func newDocument(file File) *document {
+	return &document{format: defaultSuffixes.FindFormat(file), sensitive: file.Sensitive, layer: ProductLayer}
+}
+
 // document is a file while overrides apply to it.
 type document struct {
 	format    Format
 	sensitive bool
 	layer     string // the layer to which changes and errors belong
 	changes   []change
+	untraced  bool // no changes are recorded
 
 	text      *string // the result, until something edits it
 	textLayer string
@@ -78,7 +94,6 @@ func (d *document) load(file File) (err error) {
 		return d.editLines(LineEdit{Add: file.Lines})
 	}
 	d.values, err = normalizeMap(nil, file.Values, 0)
-	d.changes = make([]change, 0, len(d.values))
 	d.recordMap(nil, nil, d.values)
 	return err
 }

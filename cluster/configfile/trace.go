@@ -17,6 +17,9 @@ type change struct {
 }
 
 func (d *document) record(path []string, value any) {
+	if d.untraced {
+		return
+	}
 	if d.sensitive && value != nil {
 		value = redact.Placeholder
 	}
@@ -38,6 +41,9 @@ func toTraceValue(value any) any {
 
 // recordMap records the differences between two maps.
 func (d *document) recordMap(path []string, before, after map[string]any) {
+	if d.untraced {
+		return
+	}
 	for key, old := range before {
 		if _, kept := after[key]; !kept {
 			d.recordValue(appendKey(path, key), old, nil)

@@ -41,12 +41,13 @@ type Base struct {
 	Security *corev1.SecurityContext // lies beneath the security context of added containers; nil for none
 }
 
-// Override applies strategic merge patches to a copy of the template. A refusal is a [*merge.Error]
-// that names the layer from which on the problem exists.
-func (b Base) Override(layers ...merge.RawLayer) (*corev1.PodTemplateSpec, merge.Trace, error) {
-	result, trace, err := b.Patch(layers...)
-	if err != nil {
-		return nil, nil, err
+// Override applies strategic merge patches to a copy of the template; without any, it completes and returns
+// the template itself. A refusal is a [*merge.Error] that names the layer from which on the problem exists.
+func (b Base) Override(layers ...merge.RawLayer) (result *corev1.PodTemplateSpec, trace merge.Trace, err error) {
+	if result = b.Template; len(layers) > 0 || result == nil {
+		if result, trace, err = b.Patch(layers...); err != nil {
+			return nil, nil, err
+		}
 	}
 	problem := b.findProblem(result)
 	if problem == nil {
@@ -103,9 +104,8 @@ func nameMainContainer(patch []byte, name string) []byte {
 // Complete restores the labels of the selector, and hardens the containers that overrides have added.
 func (b Base) Complete(result *corev1.PodTemplateSpec) {
 	result.Labels = labels.Merge(result.Labels, b.Selector)
-	generated := containersByName(b.Template)
-	for name, c := range containersByName(result) {
-		if generated[name].Container == nil {
+	for _, c := range listContainers(result) {
+		if FindContainer(b.Template, c.Name) == nil {
 			Harden(c.Container, b.Security)
 		}
 	}
@@ -148,7 +148,7 @@ func (b Base) Check(result *corev1.PodTemplateSpec) *merge.Error {
 
 // isSameVolume tries the plain comparison first, which is much faster.
 func isSameVolume(a, b *corev1.Volume) bool {
-	return reflect.DeepEqual(a, b) || equality.Semantic.DeepEqual(a, b)
+	return a == b || reflect.DeepEqual(a, b) || equality.Semantic.DeepEqual(a, b)
 }
 
 // checkMounts returns a mount that has no volume, hides a required one, or is required and missing.
@@ -218,14 +218,23 @@ func listContainers(t *corev1.PodTemplateSpec) []listedContainer {
 
 // FindContainer returns the container or init container of that name; nil if there is none.
 func FindContainer(t *corev1.PodTemplateSpec, name string) *corev1.Container {
-	return containersByName(t)[name].Container
+	for _, list := range [][]corev1.Container{t.Spec.Containers, t.Spec.InitContainers} {
+		for i := range list {
+			if list[i].Name == name {
+				return &list[i]
+			}
+		}
+	}
+	return nil
 }
 
 // containersByName returns the first container of each name.
 func containersByName(t *corev1.PodTemplateSpec) map[string]listedContainer {
 	all := map[string]listedContainer{}
-	for _, c := range slices.Backward(listContainers(t)) {
-		all[c.Name] = c
+	for _, c := range listContainers(t) {
+		if _, taken := all[c.Name]; !taken {
+			all[c.Name] = c
+		}
 	}
 	return all
 }

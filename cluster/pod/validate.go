@@ -101,6 +101,9 @@ func (v *validator) require(ok bool, problem string, at ...string) { //nolint:re
 }
 
 func (v *validator) checkLabels(set map[string]string, parent, field string) {
+	if areValidLabels(set) { // as most are; only the first problem needs an order
+		return
+	}
 	for _, key := range slices.Sorted(maps.Keys(set)) {
 		v.require(valid.QualifiedName(key), badKey, parent, field, key)
 		v.require(valid.LabelValue(set[key]), badValue, parent, field, key)
@@ -115,30 +118,38 @@ func (v *validator) checkName(name, list string, taken map[string]bool) {
 }
 
 func (v *validator) checkContainer(c listedContainer) {
-	require := func(ok bool, problem, field, item string) {
-		v.require(ok, problem, "spec", c.list, "[name="+c.Name+"]", field, item)
+	refuse := func(problem, field, item string) {
+		v.require(false, problem, "spec", c.list, "[name="+c.Name+"]", field, item)
 	}
 	ports, mounts := map[string]bool{}, map[string]bool{}
 	for _, p := range c.Ports {
-		item := fmt.Sprintf("[containerPort=%d]", p.ContainerPort)
-		require(len(validation.IsValidPortNum(int(p.ContainerPort))) == 0, "the port is out of range; use one from 1 to 65535", "ports", item)
-		require(p.Name == "" || !ports[p.Name] && valid.PortName(p.Name), "the port needs a name of its own; use at most 15 lower-case letters, digits and inner hyphens", "ports", item)
+		if len(validation.IsValidPortNum(int(p.ContainerPort))) > 0 {
+			refuse("the port is out of range; use one from 1 to 65535", "ports", fmt.Sprintf("[containerPort=%d]", p.ContainerPort))
+		}
+		if p.Name != "" && (ports[p.Name] || !valid.PortName(p.Name)) {
+			refuse("the port needs a name of its own; use at most 15 lower-case letters, digits and inner hyphens", "ports", fmt.Sprintf("[containerPort=%d]", p.ContainerPort))
+		}
 		ports[p.Name] = true
 	}
 	for _, m := range c.VolumeMounts {
 		cleaned := path.Join("/", m.MountPath)
-		require(!mounts[cleaned], "another volume is mounted there; mount it elsewhere", "volumeMounts", "[mountPath="+m.MountPath+"]")
+		if mounts[cleaned] {
+			refuse("another volume is mounted there; mount it elsewhere", "volumeMounts", "[mountPath="+m.MountPath+"]")
+		}
 		mounts[cleaned] = true
 	}
 	for _, e := range c.Env {
-		require(len(validation.IsRelaxedEnvVarName(e.Name)) == 0, "the name is not valid; use printable ASCII characters other than =", "env", "[name="+e.Name+"]")
+		if len(validation.IsRelaxedEnvVarName(e.Name)) > 0 {
+			refuse("the name is not valid; use printable ASCII characters other than =", "env", "[name="+e.Name+"]")
+		}
 	}
 	for _, name := range append(slices.Sorted(maps.Keys(c.Resources.Requests)), slices.Sorted(maps.Keys(c.Resources.Limits))...) {
-		problem := FindResourceProblem(c.Resources, name)
-		require(problem == "", problem, "resources", "["+string(name)+"]")
+		if problem := FindResourceProblem(c.Resources, name); problem != "" {
+			refuse(problem, "resources", "["+string(name)+"]")
+		}
 	}
-	if s := c.SecurityContext; s != nil && ptr.Deref(s.Privileged, false) {
-		require(ptr.Deref(s.AllowPrivilegeEscalation, true), "the container forbids privilege escalation; also set allowPrivilegeEscalation to true", "securityContext", "privileged")
+	if s := c.SecurityContext; s != nil && ptr.Deref(s.Privileged, false) && !ptr.Deref(s.AllowPrivilegeEscalation, true) {
+		refuse("the container forbids privilege escalation; also set allowPrivilegeEscalation to true", "securityContext", "privileged")
 	}
 }
 
@@ -210,12 +221,16 @@ func (v *validator) checkPodAffinity(a corev1.PodAffinity, at ...string) {
 	}
 }
 
-func isValidSelector(selector metav1.LabelSelector) bool {
-	for key, value := range selector.MatchLabels {
+func areValidLabels(set map[string]string) bool {
+	for key, value := range set {
 		if !valid.QualifiedName(key) || !valid.LabelValue(value) {
 			return false
 		}
 	}
+	return true
+}
+
+func isValidSelector(selector metav1.LabelSelector) bool {
 	_, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchExpressions: selector.MatchExpressions})
-	return err == nil
+	return err == nil && areValidLabels(selector.MatchLabels)
 }

@@ -23,11 +23,14 @@ type layerValue struct {
 
 // explainSettings explains the layered values of a source, or those at or below source:key. It
 // returns none if the trace has no such source. An empty request means all values.
-func (s *session) explainSettings(trace merge.Trace, requested string) ([]settingExplanation, error) {
+func (s *session) explainSettings(trace func() merge.Trace, requested string) ([]settingExplanation, error) {
+	if trace == nil {
+		return nil, nil
+	}
 	source, key, _ := strings.Cut(requested, ":")
 	var out []settingExplanation
 	var keys []string
-	for _, origin := range trace {
+	for _, origin := range trace() {
 		if len(origin.Path) == 0 || source != "" && origin.Path[0] != source {
 			continue
 		}

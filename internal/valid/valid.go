@@ -5,6 +5,7 @@ package valid
 
 import (
 	"hash/maphash"
+	"regexp"
 	"strings"
 	"sync/atomic"
 
@@ -20,10 +21,19 @@ var (
 	QualifiedName = cacheValidNames(validation.IsQualifiedName)
 )
 
+// Matching returns a check for texts that match a regular expression. It panics if that does not compile.
+func Matching(pattern string) func(string) bool {
+	return cacheValid(regexp.MustCompile(pattern).MatchString)
+}
+
+func cacheValidNames(problems func(string) []string) func(string) bool {
+	return cacheValid(func(name string) bool { return len(problems(name)) == 0 })
+}
+
 // slots is how many names a check remembers at most.
 const slots = 256
 
-func cacheValidNames(problems func(string) []string) func(string) bool {
+func cacheValid(isValid func(string) bool) func(string) bool {
 	var passed [slots]atomic.Pointer[string]
 	seed := maphash.MakeSeed()
 	return func(name string) bool {
@@ -31,7 +41,7 @@ func cacheValidNames(problems func(string) []string) func(string) bool {
 		if known := slot.Load(); known != nil && *known == name {
 			return true
 		}
-		if len(problems(name)) > 0 {
+		if !isValid(name) {
 			return false
 		}
 		slot.Store(new(strings.Clone(name))) // it may be part of a large text
