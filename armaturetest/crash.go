@@ -31,6 +31,10 @@ type Walk struct {
 	End   string // the expected final state
 	Least int    // minimum number of writes, as a check that the walk really happens
 	Extra int    // how many additional writes both processes may make together
+
+	// Brief halves the number of walks: only the last write loses its response. After any other, the
+	// cluster is as it is when the process crashes before the next write.
+	Brief bool
 }
 
 // Limits for a loaded machine: how long a walk may take, after how much time without a write it
@@ -63,6 +67,9 @@ func (w Walk) Crash(t *testing.T, c *Cluster) {
 	slots := make(chan struct{}, maxParallelWalks)
 	for n := range writes {
 		for _, when := range []string{"before", "after"} {
+			if w.Brief && when == "after" && n+1 < len(writes) {
+				continue
+			}
 			all.Go(func() {
 				slots <- struct{}{}
 				defer func() { <-slots }()

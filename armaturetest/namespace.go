@@ -12,6 +12,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -33,15 +34,18 @@ func (c *Cluster) Client(tb testing.TB, add ...func(*runtime.Scheme) error) clie
 // waiting.
 func (c *Cluster) Namespace(tb testing.TB) string {
 	tb.Helper()
-	cl := c.Client(tb)
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	if err := cl.Create(tb.Context(), ns); err != nil {
+	core, err := corev1client.NewForConfig(c.config) // a client of controller-runtime would need discovery first
+	if err != nil {
+		tb.Fatalf("making a client: %v", err)
+	}
+	ns, err := core.Namespaces().Create(tb.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}, metav1.CreateOptions{})
+	if err != nil {
 		tb.Fatalf("making a namespace: %v", err)
 	}
 	tb.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(tb.Context()), time.Minute)
 		defer cancel()
-		if err := client.IgnoreNotFound(cl.Delete(ctx, ns)); err != nil {
+		if err := client.IgnoreNotFound(core.Namespaces().Delete(ctx, ns.Name, metav1.DeleteOptions{})); err != nil {
 			tb.Errorf("deleting namespace %s: %v", ns.Name, err)
 		}
 	})
@@ -97,7 +101,7 @@ func Eventually(tb testing.TB, timeout time.Duration, check func() (missing stri
 		if waited > timeout {
 			tb.Fatalf("after %s: %s", timeout, missing)
 		}
-		time.Sleep(min(20*time.Millisecond+waited/20, 200*time.Millisecond)) // polling slows down what it waits for
+		time.Sleep(min(25*time.Millisecond+waited/8, 200*time.Millisecond)) // polling slows down what it waits for
 	}
 }
 

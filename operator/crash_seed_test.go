@@ -145,6 +145,7 @@ func TestACrashNeitherBearsTwiceNorSkipsADrain(t *testing.T) {
 	} {
 		t.Run(walk.name, func(t *testing.T) {
 			t.Parallel()
+			walk.Brief = testing.Short()
 			walk.Crash(t, cluster)
 		})
 	}

@@ -351,6 +351,7 @@ func TestACrashAtAnyWriteEndsWell(t *testing.T) {
 	} {
 		t.Run(walk.name, func(t *testing.T) {
 			t.Parallel()
+			walk.Brief = testing.Short()
 			walk.Crash(t, cluster)
 		})
 	}

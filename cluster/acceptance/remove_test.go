@@ -256,7 +256,7 @@ func TestCrashDuringARemoval(t *testing.T) {
 			replicas, _ := decommissioned.Load(ns)
 			return fmt.Sprint("decommissioned ", replicas, " ", f.get(set, ""), " ", f.get(claims+"/data-c-db-a-0", ""), " ", f.get("Service/c-db-a", ""))
 		},
-		End: "decommissioned 1 absent absent absent", Least: 11, Extra: 10,
+		End: "decommissioned 1 absent absent absent", Least: 11, Extra: 10, Brief: testing.Short(),
 	}.Crash(t, armaturetest.Server(t))
 }
 

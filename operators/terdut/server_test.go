@@ -243,7 +243,7 @@ func TestServerSurvivesCrashes(t *testing.T) {
 			return fmt.Sprintf("ready %t, key kept %t, rollouts %d", strings.Contains(s.dump("TerdutServer"), isReady),
 				first == "" || first == s.readKey(), strings.Count(s.dump("ReplicaSet"), `"kind":"ReplicaSet"`))
 		},
-		End: "ready true, key kept true, rollouts 1", Least: 5, Extra: 5,
+		End: "ready true, key kept true, rollouts 1", Least: 5, Extra: 5, Brief: testing.Short(),
 	}
 	rotation := install
 	rotation.End, rotation.Least = "ready true, key kept true, rollouts 2", 2
