@@ -104,8 +104,9 @@ RACED := ./operator/... ./armaturetest/... ./component/... ./external/... ./inte
 # Packages that take a minute or more, the slowest first. Each is a job of its own.
 SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operators/webapp ./kind ./apply
 
-# Packages of the root module whose tests run real containers. Like plane, each has the machine to itself.
-CONTAINERS := $(wildcard ./cluster/acceptance/volumes ./operators/zookeeper ./operators/trino ./operators/terdut/demo)
+# Packages of the root module whose tests run real containers. They mostly wait, and start first, with those
+# of plane: beside the busy packages, products would be slow to start.
+CONTAINERS := $(wildcard ./operators/trino ./operators/terdut/demo ./cluster/acceptance/volumes ./operators/zookeeper)
 
 PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS)),$(shell go list ./...)))
 
@@ -121,11 +122,11 @@ TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
 .PHONY: test
 test: build bin/testsum ## every test of every module
 	$(TEST_ENV) bin/testsum -skips testskips.txt -slowest 20 -jobs $(JOBS) \
-	  -alone 'go test -C plane -count=1 -timeout=20m -json ./...' \
-	  $(foreach package,$(CONTAINERS),-alone 'go test $(TEST_FLAGS) $(package)') \
+	  'go test -C plane -count=1 -timeout=20m -json ./...' \
+	  $(foreach package,$(CONTAINERS),'go test $(TEST_FLAGS) $(package)') \
+	  'go test -C tools $(TEST_FLAGS) ./...' \
 	  'CGO_ENABLED=1 go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
 	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(PLAIN)' \
-	  'go test -C tools $(TEST_FLAGS) ./...' \
 	  $(foreach package,$(SLOW),'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(package)') \
 	  'go test -C kind/crdtest $(TEST_FLAGS) ./...' \
 	  'go test -C bench $(TEST_FLAGS) ./...' \

@@ -9,7 +9,7 @@
 // fails without naming a test, and a skip that the list does not allow.
 //
 // With -jobs several commands run at once. They start in their order, so put the
-// slowest first. Those given with -alone come before them, one at a time.
+// slowest first.
 //
 // A test met an API server when it says so itself, by t.Attr("apiserver", version).
 // It is counted once, with all its subtests.

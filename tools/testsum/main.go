@@ -27,11 +27,6 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	skips := flags.String("skips", "", "file with the skips that are allowed: package TestName # reason")
 	slowest := flags.Int("slowest", 0, "list as many of the slowest tests")
 	jobs := flags.Int("jobs", 1, "run as many commands at once")
-	var alone []string
-	flags.Func("alone", "a `command` to run before the others, with nothing beside it; can be repeated", func(line string) error {
-		alone = append(alone, line)
-		return nil
-	})
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -46,10 +41,9 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	}
 
 	s := newSummary(stdout, allowed)
-	if flags.NArg()+len(alone) == 0 {
+	if flags.NArg() == 0 {
 		s.read(stdin)
 	}
-	s.runCommands(ctx, alone, 1, stderr)
 	s.runCommands(ctx, flags.Args(), *jobs, stderr)
 	s.printSlowest(*slowest)
 	return s.close()

@@ -60,7 +60,7 @@ func TestExitStatus(t *testing.T) {
 		{"a command fails without naming a test", []string{pass, "exit 3"}, 1, "1 passed, 1 failed, 0 skipped; 0 tests met an API server"},
 		{"a command prints what is no event", []string{"echo no JSON; " + pass}, 0, "1 passed, 0 failed, 0 skipped; 0 tests met an API server"},
 		{"commands at once add up", []string{"-jobs=2", pass, "exit 3", pass}, 1, "2 passed, 1 failed, 0 skipped; 0 tests met an API server"},
-		{"a command fails alone", []string{"-alone", "exit 3", "-alone", pass}, 1, "1 passed, 1 failed, 0 skipped; 0 tests met an API server"},
+		{"a command fails beside another", []string{"-jobs=2", "exit 3", pass}, 1, "1 passed, 1 failed, 0 skipped; 0 tests met an API server"},
 		{"no jobs", []string{"-jobs=0", pass}, 2, "testsum: set -jobs to 1 or more"},
 		{"no test at all", []string{"true"}, 1, "0 passed, 1 failed, 0 skipped; 0 tests met an API server"},
 		{"no such list of skips", []string{"-skips", "testdata/nowhere.txt", pass}, 2, "testsum: reading the list of skips: open testdata/nowhere.txt: no such file or directory"},
@@ -81,15 +81,13 @@ func TestExitStatus(t *testing.T) {
 	}
 }
 
-// Commands a and b wait for each other, so they must overlap. Commands c and d must not.
-func TestJobsOverlapUnlessAlone(t *testing.T) {
+// Commands a and b wait for each other, so they must overlap. Command c has to wait for one of them.
+func TestJobsOverlap(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const meet = "touch $me; for i in $(seq 600); do sleep 0.1; if [ -e a ] && [ -e b ]; then echo met >>log; exit; fi; done"
 	var out strings.Builder
-	run(t.Context(), []string{
-		"-jobs=4", "-alone", "echo c >>log; sleep 0.1; echo c >>log", "-alone", "echo d >>log", "me=a; " + meet, "me=b; " + meet,
-	}, nil, &out, &out)
-	if log, err := os.ReadFile("log"); string(log) != "c\nc\nd\nmet\nmet\n" {
+	run(t.Context(), []string{"-jobs=2", "me=a; " + meet, "me=b; " + meet, "echo c >>log"}, nil, &out, &out)
+	if log, err := os.ReadFile("log"); string(log) != "met\nmet\nc\n" && string(log) != "met\nc\nmet\n" {
 		t.Errorf("the commands wrote %q, %v\n%s", log, err, &out)
 	}
 }
