@@ -102,6 +102,9 @@ const maxParallelReviews = 8
 // the missing verbs only. If a review fails, the permission counts as granted: the controller
 // tries the request, and the server may refuse it.
 func Missing(ctx context.Context, c client.Client, all []Permission) []Permission {
+	if len(all) == 0 || isAdministrator(ctx, c) {
+		return []Permission{}
+	}
 	type question struct {
 		of   int
 		verb string
@@ -141,6 +144,13 @@ func Missing(ctx context.Context, c client.Client, all []Permission) []Permissio
 		}
 	}
 	return missingRules
+}
+
+// isAdministrator reports whether the client may do everything, as during development. One review then
+// replaces dozens.
+func isAdministrator(ctx context.Context, c client.Client) bool {
+	may, err := IsAllowed(ctx, c, Permission{Group: "*", Resource: "*"}, "*")
+	return err == nil && may
 }
 
 func mayBeAllowed(ctx context.Context, c client.Client, n Permission, verb string) bool {
