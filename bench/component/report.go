@@ -56,12 +56,13 @@ func (r report) phases() []measure.Table {
 
 // scale is about a process that has restarted with so many owners of four objects.
 func (r report) scale() []measure.Table {
-	t := measure.Table{{"owners", "ms to create each new one", "restart seconds", "restart CPU µs per owner", "requests", "heap MB", "kB per owner", "CPU ms per second at rest"}}
+	t := measure.Table{{"owners", "ms to create each new one", "operator's CPU ms for it", "restart seconds", "restart CPU µs per owner", "requests", "heap MB", "kB per owner", "CPU ms per second at rest"}}
 	for _, o := range r.Contenders {
 		for _, s := range o.Fleet {
 			start, idle := s.Restart.Start, s.Restart.Rest
 			t = append(t, []string{
-				fmt.Sprint(s.All), measure.Ratio(s.Wall.Seconds()*1000, s.Owners, 1), fmt.Sprintf("%.1f", start.Wall.Seconds()), micros(start.CPU, s.All),
+				fmt.Sprint(s.All), measure.Ratio(s.Wall.Seconds()*1000, s.Owners, 1), measure.Ratio(s.CPU.Seconds()*1000, s.Owners, 1),
+				fmt.Sprintf("%.1f", start.Wall.Seconds()), micros(start.CPU, s.All),
 				fmt.Sprint(start.Requests.Sum() + idle.Requests.Sum()), megabytes(s.Restart.Heap), measure.Ratio((float64(s.Restart.Heap)-float64(o.Empty))/1000, s.All, 1),
 				fmt.Sprintf("%.1f", 1000*idle.CPU.Seconds()/idle.Wall.Seconds()),
 			})
