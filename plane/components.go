@@ -49,7 +49,7 @@ func runEtcd() int {
 	// clusters that live longer.
 	wal.SegmentSizeBytes = 4 << 20
 	// A single member elects itself; waiting a second for rivals is wasted.
-	os.Args = withDefaults(os.Args, "--heartbeat-interval=10", "--election-timeout=100")
+	os.Args = withDefaults(os.Args, "--heartbeat-interval=20", "--election-timeout=100")
 	etcdmain.Main(os.Args)
 	return 0
 }

@@ -74,7 +74,11 @@ func TestContainersLeaveNothing(t *testing.T) {
 		t.Fatalf("the test does not see what pods use: %+v, and %+v without them", f, idle)
 	}
 	moments := rand.New(rand.NewPCG(*killSeed, 0))
-	for range 10 {
+	kills := 10
+	if testing.Short() {
+		kills = 3
+	}
+	for range kills {
 		time.Sleep(time.Duration(moments.Int64N(int64(time.Second))))
 		p.cmd.Process.Kill()
 		<-p.done

@@ -87,7 +87,7 @@ func others(o Options, l layout) []command {
 }
 
 func etcdArgs(o Options, l layout) []string {
-	heartbeat, election := 10, 100
+	heartbeat, election := 20, 100
 	if o.Pace == Calm {
 		heartbeat, election = 50, 500
 	}
