@@ -122,7 +122,7 @@ TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
 .PHONY: test
 test: build bin/testsum ## every test of every module
 	$(TEST_ENV) bin/testsum -skips testskips.txt -slowest 20 -jobs $(JOBS) \
-	  'go test -C plane -count=1 -timeout=20m -json ./...' \
+	  'go test -C plane $(SHORT) -count=1 -timeout=20m -json ./...' \
 	  $(foreach package,$(CONTAINERS),'go test $(TEST_FLAGS) $(package)') \
 	  'go test -C tools $(TEST_FLAGS) ./...' \
 	  'CGO_ENABLED=1 go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
@@ -131,12 +131,6 @@ test: build bin/testsum ## every test of every module
 	  'go test -C kind/crdtest $(TEST_FLAGS) ./...' \
 	  'go test -C bench $(TEST_FLAGS) ./...' \
 	  $(foreach package,$(sort $(dir $(FUZZED))),'$(call fuzz,$(package:/=))')
-
-# What make test would otherwise compile while tests wait for it.
-.PHONY: compile-tests
-compile-tests:
-	CGO_ENABLED=1 go list -race -export -test -deps $(RACED) >/dev/null
-	for m in . bench kind/crdtest tools; do go list -C $$m -export -test -deps ./... >/dev/null; done
 
 .PHONY: test-long
 test-long: ## the same tests with all their generated cases

@@ -313,6 +313,9 @@ func TestRecoveryFromACrashWhileStorageGrows(t *testing.T) {
 	}
 	for _, after := range []bool{false, true} {
 		for n := range len(way) {
+			if testing.Short() && after && n+1 < len(way) { // the cluster is as before the next write
+				continue
+			}
 			done, hit := walk(fmt.Sprintf("db-%d-%t", n+1, after), n+1, after)
 			if !hit {
 				t.Errorf("write %d, after=%t: it never came to that", n+1, after)
