@@ -1,6 +1,7 @@
 package armaturetest
 
 import (
+	"bytes"
 	"bufio"
 	"cmp"
 	"encoding/json"
@@ -135,7 +136,7 @@ func (c *Cluster) auditEvents(tb testing.TB, userAgent string, during func()) []
 
 // readAuditLog makes a request of its own, and returns the log up to the entry of that request:
 // an entry may appear shortly after the response.
-func (c *Cluster) readAuditLog(tb testing.TB, log io.Reader) string {
+func (c *Cluster) readAuditLog(tb testing.TB, log io.ReadSeeker) string {
 	tb.Helper()
 	cfg := c.Config()
 	cfg.UserAgent = fmt.Sprintf("armaturetest-mark-%d", markerCount.Add(1))
@@ -148,15 +149,27 @@ func (c *Cluster) readAuditLog(tb testing.TB, log io.Reader) string {
 	}
 	var text strings.Builder
 	Eventually(tb, time.Minute, func() string {
-		if _, err := io.Copy(&text, log); err != nil {
+		lines, err := readWholeLines(log)
+		if err != nil {
 			tb.Fatalf("reading the audit log: %v", err)
 		}
-		if at := strings.Index(text.String(), `"`+cfg.UserAgent+`"`); at < 0 || !strings.Contains(text.String()[at:], "\n") {
+		if text.WriteString(lines); !strings.Contains(lines, `"`+cfg.UserAgent+`"`) {
 			return "a request does not show up in the audit log"
 		}
 		return ""
 	})
-	return text.String()[:strings.LastIndexByte(text.String(), '\n')+1]
+	return text.String()
+}
+
+// readWholeLines leaves a line that is still being written for the next call.
+func readWholeLines(log io.ReadSeeker) (string, error) {
+	text, err := io.ReadAll(log)
+	if err != nil {
+		return "", err
+	}
+	end := bytes.LastIndexByte(text, '\n') + 1
+	_, err = log.Seek(int64(end-len(text)), io.SeekCurrent)
+	return string(text[:end]), err
 }
 
 // markerCount numbers the requests that mark positions in audit logs.
