@@ -117,7 +117,7 @@ func TestABusyControllerWritesOneStatus(t *testing.T) {
 			f.wait(fmt.Sprint("thing-", i), "Ready True Healthy")
 		}
 	})
-	if n.Writes != owners || n.StatusWrites <= owners || n.StatusWrites >= 2*owners {
-		t.Errorf("%d owners made %s; want one status write for the first ones, and two for the last", owners, n)
+	if n.Writes != owners || n.StatusWrites < owners || n.StatusWrites >= 2*owners { // a resync can keep it busy to the end
+		t.Errorf("%d owners made %s; want one status write for the first ones, and at most two for the last", owners, n)
 	}
 }
