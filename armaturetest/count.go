@@ -1,8 +1,8 @@
 package armaturetest
 
 import (
-	"bytes"
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
