@@ -30,7 +30,7 @@ func Validate(env Env, owner Owner, components []Component) error {
 	}
 	v := &validator{env: env, owner: owner, names: map[string]bool{}, conditions: map[string]string{}, objects: make(map[object.Key]objectUse, resources)}
 	for i, c := range components {
-		l := componentCheck{validator: v, index: i, component: c}
+		l := componentValidator{validator: v, index: i, component: c}
 		l.check()
 	}
 	v.checkCycles(components)
@@ -73,8 +73,8 @@ var isConditionType = valid.Matching(`^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]
 // maxConditionTypeBytes is how many bytes it may have.
 const maxConditionTypeBytes = 316
 
-// componentCheck checks one component.
-type componentCheck struct {
+// componentValidator checks one component.
+type componentValidator struct {
 	*validator
 
 	index     int
@@ -86,11 +86,13 @@ type componentCheck struct {
 	cells   map[string]resource.Data // by name
 }
 
-func (l *componentCheck) label() string { return componentLabel(l.index, l.component) }
+func (l *componentValidator) componentField() string { return componentLabel(l.index, l.component) }
 
-func (l *componentCheck) refuse(problem, fix string) { l.addProblem(l.label(), problem, fix) }
+func (l *componentValidator) refuse(problem, fix string) {
+	l.addProblem(l.componentField(), problem, fix)
+}
 
-func (l *componentCheck) check() {
+func (l *componentValidator) check() {
 	c := l.component
 	switch {
 	case c.Name == "":
@@ -119,37 +121,39 @@ func (l *componentCheck) check() {
 	}
 	for n, pre := range c.prerequisites() {
 		if always, ok := pre.(continuous); pre == nil || ok && always.Prerequisite == nil {
-			l.addProblem(fmt.Sprintf("%s, prerequisite %d", l.label(), n+1), "it is nil", "")
+			l.addProblem(fmt.Sprintf("%s, prerequisite %d", l.componentField(), n+1), "it is nil", "")
 		}
 	}
 	if c.Err != nil {
 		return
 	}
 	for n, r := range c.Resources {
-		v := resourceCheck{componentCheck: l, number: n + 1}
+		v := resourceValidator{componentValidator: l, number: n + 1}
 		v.check(r)
 	}
 }
 
-// resourceCheck checks one resource.
-type resourceCheck struct {
-	*componentCheck
+// resourceValidator checks one resource.
+type resourceValidator struct {
+	*componentValidator
 
 	number int
 	key    object.Key // without a name until that is known
 }
 
-// field returns how a problem names the resource.
-func (v *resourceCheck) field() string {
+// resourceField returns how a problem names the resource.
+func (v *resourceValidator) resourceField() string {
 	if v.key.Name == "" {
-		return fmt.Sprintf("%s, resource %d", v.label(), v.number)
+		return fmt.Sprintf("%s, resource %d", v.componentField(), v.number)
 	}
-	return v.label() + ", " + v.key.Short()
+	return v.componentField() + ", " + v.key.Short()
 }
 
-func (v *resourceCheck) refuse(problem, fix string) { v.addProblem(v.field(), problem, fix) }
+func (v *resourceValidator) refuse(problem, fix string) {
+	v.addProblem(v.resourceField(), problem, fix)
+}
 
-func (v *resourceCheck) check(r Resource) {
+func (v *resourceValidator) check(r Resource) {
 	if r == nil {
 		v.refuse("it is nil", "")
 		return
@@ -197,7 +201,7 @@ func findOverlaps(d *resource.Declaration) (found []string) {
 
 // checkDataOwner checks that only one component sets a data cell; others have to read the object
 // that the data comes from.
-func (v *resourceCheck) checkDataOwner(d *resource.Declaration) {
+func (v *resourceValidator) checkDataOwner(d *resource.Declaration) {
 	for _, cell := range d.Writes {
 		if resource.IsNilData(cell) {
 			continue
@@ -207,15 +211,15 @@ func (v *resourceCheck) checkDataOwner(d *resource.Declaration) {
 		}
 		other, taken := v.writers[cell]
 		if !taken {
-			v.writers[cell] = v.label()
-		} else if other != v.label() {
+			v.writers[cell] = v.componentField()
+		} else if other != v.componentField() {
 			v.refuse(fmt.Sprintf("data %q is of %s", cell.Name(), other), "observe the object that it comes from, or come after that component")
 		}
 	}
 }
 
 // checkSuspension checks what the resource says about suspension. How is what its kind does.
-func (v *resourceCheck) checkSuspension(d *resource.Declaration, how kind.SuspendAction) {
+func (v *resourceValidator) checkSuspension(d *resource.Declaration, how kind.SuspendAction) {
 	if s := d.Suspension; s != nil {
 		how = s.How
 		switch {
@@ -231,7 +235,7 @@ func (v *resourceCheck) checkSuspension(d *resource.Declaration, how kind.Suspen
 }
 
 // checkPodOptions refuses options about pods on kinds where they would have no effect.
-func (v *resourceCheck) checkPodOptions(d *resource.Declaration) {
+func (v *resourceValidator) checkPodOptions(d *resource.Declaration) {
 	if d.RestartOnConfigChange && kind.PodTemplate(v.key.GVK.GroupKind()) == "" {
 		v.refuse(fmt.Sprintf("a %s does not roll out pods", v.key.GVK.Kind), "leave out RestartOnConfigChange")
 	}
@@ -244,7 +248,7 @@ func (v *resourceCheck) checkPodOptions(d *resource.Declaration) {
 }
 
 // checkIdentity checks that an object belongs to one component only. Any component may observe it.
-func (v *resourceCheck) checkIdentity(mode resource.Mode) {
+func (v *resourceValidator) checkIdentity(mode resource.Mode) {
 	use, seen := v.objects[v.key]
 	switch {
 	case seen && use.last == v.index:
@@ -258,7 +262,7 @@ func (v *resourceCheck) checkIdentity(mode resource.Mode) {
 	v.objects[v.key] = use
 }
 
-func (v *resourceCheck) checkDeclaredKind(mode resource.Mode) {
+func (v *resourceValidator) checkDeclaredKind(mode resource.Mode) {
 	if slices.Contains(v.env.Owns, v.key.GVK) || mode == resource.ModeObserve && slices.Contains(v.env.Reads, v.key.GVK) {
 		return
 	}
@@ -272,7 +276,7 @@ func (v *resourceCheck) checkDeclaredKind(mode resource.Mode) {
 // claimKind is the kind that the operator has to declare where storage grows.
 var claimKind = corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim")
 
-func (v *resourceCheck) checkStorage(d *resource.Declaration) {
+func (v *resourceValidator) checkStorage(d *resource.Declaration) {
 	switch {
 	case d.DeleteClaims && !slices.Contains(v.env.Owns, claimKind):
 		v.refuse("it deletes claims, and kind PersistentVolumeClaim (v1) is not declared", "add it to operator.Kinds.Owns")
@@ -286,7 +290,7 @@ func (v *resourceCheck) checkStorage(d *resource.Declaration) {
 	}
 }
 
-func (v *resourceCheck) checkNamespace(d *resource.Declaration, scope kind.Scope) {
+func (v *resourceValidator) checkNamespace(d *resource.Declaration, scope kind.Scope) {
 	home := v.owner.GetNamespace()
 	if home != "" && v.key.Namespace == home && scope != kind.Cluster {
 		return
@@ -303,19 +307,19 @@ func (v *resourceCheck) checkNamespace(d *resource.Declaration, scope kind.Scope
 	case home == "" || d.Ownership == object.Tracked:
 	case v.key.Namespace == "" && d.Mode == resource.ModeObserve: // any owner may observe cluster-scoped objects
 	case scope == kind.Cluster:
-		v.problems = append(v.problems, apply.NewOwnerReferenceError(v.field(), v.key, apply.ClusterScoped, home))
+		v.problems = append(v.problems, apply.NewOwnerReferenceError(v.resourceField(), v.key, apply.ClusterScoped, home))
 	case v.key.Namespace == "":
 		v.refuse("it has no namespace, and its owner cannot own what is cluster-scoped", fix+", or let it be tracked: resource.Manage(…).Tracked()")
 	case d.Mode == resource.ModeObserve:
 		v.refuse(fmt.Sprintf("it is in namespace %q, and its owner in %q", v.key.Namespace, home), fix)
 	default:
-		v.problems = append(v.problems, apply.NewOwnerReferenceError(v.field(), v.key, apply.OtherNamespace, home))
+		v.problems = append(v.problems, apply.NewOwnerReferenceError(v.resourceField(), v.key, apply.OtherNamespace, home))
 	}
 }
 
 // checkData checks that a resource sets each value before another one reads it. A resource whose
 // gate is off neither sets nor reads data.
-func (l *componentCheck) checkData(d *resource.Declaration) []string {
+func (l *componentValidator) checkData(d *resource.Declaration) []string {
 	if len(d.Reads)+len(d.Optional)+len(d.Writes) == 0 {
 		return nil
 	}
@@ -355,7 +359,7 @@ func (l *componentCheck) checkData(d *resource.Declaration) []string {
 
 // checkOptionalData returns the problems with data that a resource could use and that no resource
 // sets, not even one whose gate is off.
-func (l *componentCheck) checkOptionalData(d *resource.Declaration) []string {
+func (l *componentValidator) checkOptionalData(d *resource.Declaration) []string {
 	var problems []string
 	for _, cell := range d.Optional {
 		if !resource.IsNilData(cell) && !l.written[cell] && !l.dormant[cell] {

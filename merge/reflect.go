@@ -110,7 +110,7 @@ func describeType(t reflect.Type, seen map[reflect.Type]*goType) *goType {
 	case structType:
 		described.fields = listFields([]reflect.Type{t}, nil, seen)
 		described.sorted = slices.SortedFunc(slices.Values(described.fields), func(a, b goField) int { return cmp.Compare(a.jsonName, b.jsonName) })
-		described.isPlain = len(described.fields) == t.NumField() && !slices.ContainsFunc(described.fields, func(f goField) bool { return !isPlainField(f) })
+		described.isPlain = len(described.fields) == t.NumField() && !slices.ContainsFunc(described.fields, func(f goField) bool { return !isOmittedIfZero(f) })
 	case mapType, sliceType:
 		described.elem = describeType(t.Elem(), seen)
 	default:
@@ -260,8 +260,8 @@ func (f *folder) encodePlainStruct(t *goType, v reflect.Value, path []string) ma
 
 var atomicRules = &Rules{Strategy: Atomic}
 
-// isPlainField reports whether JSON leaves out a field exactly if it is zero, and has it as encodeLeaf does.
-func isPlainField(field goField) bool {
+// isOmittedIfZero reports whether JSON leaves out a field exactly if it is zero, and has it as encodeLeaf does.
+func isOmittedIfZero(field goField) bool {
 	kind, isPointer := field.typ.Kind(), field.Type.Kind() == reflect.Pointer
 	isScalar := field.typ.category == scalarType && (kind == reflect.String || kind >= reflect.Bool && kind <= reflect.Int64)
 	return field.IsExported() && len(field.Index) == 1 && field.Tag.Get("json") == field.jsonName+",omitempty" &&

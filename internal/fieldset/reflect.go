@@ -276,7 +276,7 @@ func appendFields(fields []fieldInfo, t reflect.Type, index []int) []fieldInfo {
 		name, options, _ := strings.Cut(tag, ",")
 		switch embedded := embeddedStruct(f); {
 		case embedded != nil && name == "":
-			inlined = append(inlined, inlineFields(f, appendFields(nil, embedded, at))...)
+			inlined = append(inlined, promoteFields(f, appendFields(nil, embedded, at))...)
 		case f.IsExported() && tag != "-":
 			fields = append(fields, fieldInfo{cmp.Or(name, f.Name), at, hasOption(options, "omitempty"), hasOption(options, "omitzero"), &infos[i], f.Offset, f.Type.Size()})
 		}
@@ -284,8 +284,8 @@ func appendFields(fields []fieldInfo, t reflect.Type, index []int) []fieldInfo {
 	return append(fields, inlined...)
 }
 
-// inlineFields makes the fields of an embedded struct those of the struct that embeds it.
-func inlineFields(embedded reflect.StructField, fields []fieldInfo) []fieldInfo {
+// promoteFields makes the fields of an embedded struct those of the struct that embeds it.
+func promoteFields(embedded reflect.StructField, fields []fieldInfo) []fieldInfo {
 	for i := range fields {
 		if fields[i].offset += embedded.Offset; embedded.Type.Kind() == reflect.Pointer {
 			fields[i].size = 0
