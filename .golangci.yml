@@ -80,6 +80,13 @@ linters:
       checks:
         - all
         - -QF1008
+        # These five translate every imported package, Kubernetes' too, which is most of a first run.
+        # govet has assign, unusedresult and nilness in their place.
+        - -S1011
+        - -SA4017
+        - -SA4018
+        - -SA4023
+        - -SA5012
     nolintlint:
       require-explanation: true
       require-specific: true
