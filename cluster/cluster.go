@@ -150,11 +150,11 @@ type inventory[T component.Owner, C Config] struct {
 	spec    Spec[C]
 	wanted  []groupID // sorted
 	owned   map[object.Key]object.Object
-	byGroup map[groupID]map[object.Key]object.Object // owned objects of role groups and roles
+	byGroup map[groupID][]object.Key // of the owned objects of role groups and roles
 }
 
 func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Object) *inventory[T, C] {
-	inv := &inventory[T, C]{Operator: o, owner: owner, spec: o.product.Spec(owner), owned: owned, byGroup: map[groupID]map[object.Key]object.Object{}}
+	inv := &inventory[T, C]{Operator: o, owner: owner, spec: o.product.Spec(owner), owned: owned, byGroup: map[groupID][]object.Key{}}
 	for role, spec := range inv.spec.Roles {
 		if spec == nil {
 			delete(inv.spec.Roles, role)
@@ -177,15 +177,20 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 		if !known && readGroupID(obj).name != "" {
 			id, known = ids[readGroupID(obj).componentName()]
 		}
-		if !known {
-			continue
+		if known {
+			inv.byGroup[id] = append(inv.byGroup[id], key)
 		}
-		if inv.byGroup[id] == nil {
-			inv.byGroup[id] = map[object.Key]object.Object{}
-		}
-		inv.byGroup[id][key] = obj
 	}
 	return inv
+}
+
+// objectsOf returns the owned objects of a role group or role.
+func (inv *inventory[T, C]) objectsOf(id groupID) map[object.Key]object.Object {
+	objects := map[object.Key]object.Object{}
+	for _, key := range inv.byGroup[id] {
+		objects[key] = inv.owned[key]
+	}
+	return objects
 }
 
 func (inv *inventory[T, C]) objectName(id groupID) string {
@@ -218,8 +223,11 @@ func (inv *inventory[T, C]) findWorkload(id groupID) object.Object {
 	var found object.Object
 	name := inv.objectName(id)
 	for _, k := range workload.Kinds() {
-		for key, obj := range inv.byGroup[id] {
-			if key.GVK.Kind == k.Name && key.Name == name && workload.ViewOf(obj) != nil && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
+		for _, key := range inv.byGroup[id] {
+			if key.GVK.Kind != k.Name || key.Name != name {
+				continue
+			}
+			if obj := inv.owned[key]; workload.ViewOf(obj) != nil && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
 				found = obj
 			}
 		}

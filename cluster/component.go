@@ -87,7 +87,13 @@ func (c *componentBuilder[T, C]) prepare(obj object.Object, check func(object.Ob
 	if c.identity == nil {
 		c.identity = c.identityLabels(c.id, "")
 	}
-	final.SetLabels(labels.Merge(final.GetLabels(), c.identity))
+	merged := maps.Clone(c.identity) // several times faster than labels.Merge
+	for name, value := range final.GetLabels() {
+		if _, fixed := merged[name]; !fixed {
+			merged[name] = value
+		}
+	}
+	final.SetLabels(merged)
 	return preparedObject{final, key, trace}, nil
 }
 

@@ -429,7 +429,9 @@ func (t *Typed[T]) foldStructs(layers []TypedLayer[T]) (result T, _ Trace, ok bo
 func (f *structFolder) foldValue(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) bool {
 	if r.Strategy != Deep || len(r.OneOf) > 0 || len(path) > MaxDepth || f.err != nil || slices.ContainsFunc(values, func(v layerValue) bool { return t.isNull(v.value) }) {
 		tree := f.foldSubtrees(t, r, values, path)
-		f.decodeValue(t, r, tree, into)
+		if tree == nil || r.Strategy != Atomic || !copyRawJSON(values[len(values)-1].value, into) {
+			f.decodeValue(t, r, tree, into)
+		}
 		return tree != nil
 	}
 	leaves := len(f.trace)
@@ -442,6 +444,15 @@ func (f *structFolder) foldValue(t *goType, r *Rules, values []layerValue, into 
 		f.addOrigin(path, []Setting{{values[0].layer, map[string]any{}}})
 	}
 	return true
+}
+
+// copyRawJSON copies a value that is JSON text, which saves writing its tree again. It reports whether it did.
+func copyRawJSON(from, into reflect.Value) bool {
+	raw, ok := reflect.TypeAssert[runtime.RawExtension](from)
+	if ok = ok && raw.Raw != nil; ok {
+		allocate(into).Set(reflect.ValueOf(runtime.RawExtension{Raw: slices.Clone(raw.Raw)}))
+	}
+	return ok
 }
 
 func (f *structFolder) foldFields(t *goType, r *Rules, values []layerValue, into reflect.Value, path []string) {
