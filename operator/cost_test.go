@@ -117,6 +117,9 @@ func TestABusyControllerWritesOneStatus(t *testing.T) {
 			f.wait(fmt.Sprint("thing-", i), "Ready True Healthy")
 		}
 	})
+	if n.Events > 2*(n.StatusWrites-owners) {
+		t.Errorf("%d owners made %s; want no event for those that got one status write", owners, n)
+	}
 	if n.Writes != owners || n.StatusWrites < owners || n.StatusWrites >= 2*owners { // a resync can keep it busy to the end
 		t.Errorf("%d owners made %s; want one status write for the first ones, and at most two for the last", owners, n)
 	}

@@ -109,6 +109,14 @@ func (p *pass) reportCreations(reports []component.Report) {
 	p.recordEvent(first, corev1.EventTypeNormal, created.reason, created.action, created.verb+" "+what)
 }
 
+// dropCreationEvents is for a new owner of a busy controller: an event costs the API server about as much as
+// an object, and the log and the status name the objects, too.
+func (p *pass) dropCreationEvents() {
+	p.events = slices.DeleteFunc(p.events, func(e passEvent) bool {
+		return e.eventType == corev1.EventTypeNormal && e.reason == eventsOf[object.OpCreated].reason
+	})
+}
+
 // reportChanges reports the changes of a component; an empty name means that they belong to
 // none.
 func (p *pass) reportChanges(ctx context.Context, name string, changes []component.Change) {

@@ -82,6 +82,7 @@ func (p *pass) writeStatus(ctx context.Context, res component.Result) (bool, tim
 	desired := p.desiredStatus(res, lastSent)
 	fields := reportedFields(res, lastSent)
 	if len(fields) == 0 && p.postponeFirstStatus(res) { // fields may record what a driver has done
+		p.dropCreationEvents()
 		return false, firstStatusDelay, nil
 	}
 	maps.Copy(fields, p.ownStatus.Fields)
