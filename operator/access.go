@@ -18,6 +18,7 @@ type access struct {
 	owns            []schema.GroupVersionKind          // kinds that the controller may make and watches
 	unserved        []schema.GroupVersionKind          // declared kinds that the cluster does not serve, or may not
 	discoveryErrors map[schema.GroupVersionKind]string // for those that it may not
+	unservedOwns    []schema.GroupVersionKind          // those of unserved that the controller makes
 	optionalMissing []permission.Permission
 }
 

@@ -107,7 +107,7 @@ func (p *pass) buildComponents(ctx context.Context) {
 		ctrl.LoggerFrom(ctx).Error(p.buildErr, "building the components panicked", "stack", p.state.secrets.Text(string(crash.Stack)))
 		p.metrics.CountPanic("")
 	}
-	p.components = build.ReplaceUnserved(p.env.Scheme, p.access.unserved, p.spec.Optional, p.components)
+	p.components = build.ReplaceUnserved(p.env.Scheme, p.access.unservedOwns, p.spec.Optional, p.components)
 }
 
 // assessPaused judges the health of a paused owner's objects, and changes none.

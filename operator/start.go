@@ -160,6 +160,9 @@ func (s *starter) findServedKinds() (found *access, problems []string, recheckAf
 			continue
 		}
 		found.unserved, recheckAfter = append(found.unserved, gvk), build.UnservedRetry
+		if slices.Contains(s.spec.Owns, gvk) {
+			found.unservedOwns = append(found.unservedOwns, gvk)
+		}
 		if err != nil {
 			found.discoveryErrors[gvk] = fmt.Sprintf("cannot tell whether the cluster serves %s: %v", crds.KindName(gvk), err)
 		}
