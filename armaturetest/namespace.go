@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -31,7 +32,7 @@ func (c *Cluster) Client(tb testing.TB, add ...func(*runtime.Scheme) error) clie
 }
 
 // Namespace creates a namespace for the test, and deletes it when the test ends, without
-// waiting.
+// waiting. With ARMATURE_TEST_KEEP_NAMESPACES set, it stays.
 func (c *Cluster) Namespace(tb testing.TB) string {
 	tb.Helper()
 	core, err := corev1client.NewForConfig(c.config) // a client of controller-runtime would need discovery first
@@ -41,6 +42,9 @@ func (c *Cluster) Namespace(tb testing.TB) string {
 	ns, err := core.Namespaces().Create(tb.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}, metav1.CreateOptions{})
 	if err != nil {
 		tb.Fatalf("making a namespace: %v", err)
+	}
+	if os.Getenv(envKeep) != "" {
+		return ns.Name
 	}
 	tb.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(tb.Context()), time.Minute)

@@ -24,6 +24,9 @@ const (
 	envKubeconfig = "ARMATURE_TEST_KUBECONFIG" // a cluster that tests may use, instead of a plane of their own
 )
 
+// envKeep keeps the namespaces of tests: to look at them afterwards, or to save a plane that is thrown away the work.
+const envKeep = "ARMATURE_TEST_KEEP_NAMESPACES"
+
 // startTimeout is how long a plane may take to answer on a loaded machine.
 const startTimeout = 2 * time.Minute
 
