@@ -158,6 +158,8 @@ linters:
           msg: take a context; in tests use t.Context()
         - pattern: ^time\.(Now|Since|Until)$
           msg: take a clock, so that tests can set the time; allowed only where nil means the system clock
+    recvcheck:
+      exclusions: ["*.UnmarshalJSON", "*.UnmarshalText"]
     modernize:
       disable:
         - omitzero # changes the wire form of API types
@@ -190,6 +192,12 @@ linters:
     rules:
       - path: _test\.go
         linters: [funlen, gocognit, errcheck, forbidigo]
+      - path: _test\.go # speed does not matter there
+        text: ^(stringsbuilder|fmtappendf)
+      - path: example_test\.go # examples show fields that they do not use
+        text: ^unusedwrite
+      - path: ^operators/terdut/terduttest/handler\.go$ # the functions of a table have one type
+        linters: [unparam]
       - path: ^schema/code\.go$ # codes are errors as well, for errors.Is; they have the names of codes
         linters: [errname]
       - path: (^|/)cmd/

@@ -90,16 +90,22 @@ FUZZED := compose/parameter/FuzzSubstitute compose/internal/acceptance/FuzzBuild
 FUZZED += cluster/connection/FuzzJDBCURL cluster/sidecar/FuzzAggregator
 FUZZED += cmd/armature/scaffold/FuzzNames internal/fieldset/FuzzParse
 
-# Short runs of the fuzz targets of one package, as tests: so many inputs, however slow the machine. They
-# share the plain test program, as one that go test -fuzz builds compiles all of Kubernetes' libraries anew.
+FUZZED_PACKAGES := $(patsubst %/,./%,$(sort $(dir $(FUZZED))))
+
+# The tests of one package, unless the race detector has them, and short runs of its fuzz targets: so many inputs,
+# however slow the machine. All use one program, as go test -fuzz would compile Kubernetes' libraries anew.
+run_program = go tool test2json -t -p github.com/armature-go/armature/$(1) $(CURDIR)/bin/fuzz/$(1).test -test.v=test2json
 fuzz = go test -c -ldflags=-s -o bin/fuzz/$(1).test ./$(1) && cd $(1) && \
-  for target in $(notdir $(filter $(1)/Fuzz%,$(FUZZED))); do go tool test2json -p github.com/armature-go/armature/$(1) \
-  $(CURDIR)/bin/fuzz/$(1).test -test.v=test2json -test.run=NONE -test.fuzz=^$$target$$ -test.fuzztime=1000x -test.parallel=1 \
-  -test.fuzzcachedir=$(CURDIR)/bin/fuzz/$(1) || exit; done
+  $(if $(filter $(RACED:...=%),./$(1)/),,$(run_program) $(SHORT:-%=-test.%) -test.parallel=$(PARALLEL) -test.timeout=20m &&) \
+  for target in $(notdir $(filter $(1)/Fuzz%,$(FUZZED))); do $(run_program) \
+  -test.run=NONE -test.fuzz=^$$target$$ -test.fuzztime=1000x -test.parallel=1 -test.fuzzcachedir=$(CURDIR)/bin/fuzz/$(1) || exit; done
 
 # Packages whose tests let goroutines share memory run under the race detector, and only there. Those of
 # operator use apply from many goroutines; its own tests do not.
 RACED := ./operator/... ./armaturetest/... ./component/... ./external/... ./internal/...
+
+# The generated clients, informers and listers of client-go keep no state, and compile faster without the detector.
+RACE := -race -gcflags="k8s.io/client-go/.../v...=-dwarf=false -race=false -l"
 
 # Packages that take a minute or more, the slowest first. Each is a job of its own.
 SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operators/webapp ./kind ./apply
@@ -108,7 +114,7 @@ SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operato
 # of plane: beside the busy packages, products would be slow to start.
 CONTAINERS := $(wildcard ./operators/trino ./operators/terdut/demo ./cluster/acceptance/volumes ./operators/zookeeper)
 
-PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS)),$(shell go list ./...)))
+PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS) $(FUZZED_PACKAGES)),$(shell go list ./...)))
 
 # A job tests one package at a time. Three keep two cores busy while one waits; more would starve
 # tests that have deadlines.
@@ -116,8 +122,9 @@ JOBS ?= 3
 SHORT := -short
 TEST_FLAGS = $(SHORT) -count=1 -p=1 -timeout=20m -json
 
-# Compilers, linkers, API servers and tests all spend less time collecting garbage.
-TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_PLANE=$(CURDIR)/bin/plane
+# Compilers, linkers, API servers and tests all spend less time collecting garbage. The planes of tests are
+# thrown away, so emptying namespaces would be wasted: a seventh of the work.
+TEST_ENV := GOGC=400 GOMEMLIMIT=3GiB ARMATURE_TEST_KEEP_NAMESPACES=1 ARMATURE_PLANE=$(CURDIR)/bin/plane
 
 .PHONY: test
 test: build bin/testsum ## every test of every module
@@ -125,12 +132,12 @@ test: build bin/testsum ## every test of every module
 	  'go test -C plane $(SHORT) -count=1 -timeout=20m -json ./...' \
 	  $(foreach package,$(CONTAINERS),'go test $(TEST_FLAGS) $(package)') \
 	  'go test -C tools $(TEST_FLAGS) ./...' \
-	  'CGO_ENABLED=1 go test $(TEST_FLAGS) -parallel=$(PARALLEL) -race $(RACED)' \
+	  'CGO_ENABLED=1 go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(RACE) $(RACED)' \
 	  'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(PLAIN)' \
 	  $(foreach package,$(SLOW),'go test $(TEST_FLAGS) -parallel=$(PARALLEL) $(package)') \
 	  'go test -C kind/crdtest $(TEST_FLAGS) ./...' \
 	  'go test -C bench $(TEST_FLAGS) ./...' \
-	  $(foreach package,$(sort $(dir $(FUZZED))),'$(call fuzz,$(package:/=))')
+	  $(foreach package,$(FUZZED_PACKAGES),'$(call fuzz,$(package:./%=%))')
 
 .PHONY: test-long
 test-long: ## the same tests with all their generated cases
@@ -277,10 +284,17 @@ bench-compose: pack bin/kustomize ## what it costs to build 1,000 applications, 
 bin/kustomize: Makefile
 	GOBIN=$(CURDIR)/bin go install sigs.k8s.io/kustomize/kustomize/v5@v5.8.2
 
-# --- tools, of the versions in tools/go.mod
+# --- tools
 
-bin/golangci-lint: tools/go.mod
-	go build -C tools -o ../bin/ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+# conda-forge's build saves compiling a thousand packages.
+LINTER_VERSION := 2.12.2
+LINTER_DIR := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/armature/golangci-lint-$(LINTER_VERSION)
+bin/golangci-lint: Makefile
+	[ -d '$(LINTER_DIR)' ] || ! command -v micromamba >/dev/null || \
+	  micromamba create -y -q -p '$(LINTER_DIR)' --override-channels -c conda-forge golangci-lint=$(LINTER_VERSION) || true
+	install -D '$(LINTER_DIR)/bin/golangci-lint' $@ 2>/dev/null || \
+	  GOBIN=$(CURDIR)/bin go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION)
+
 bin/controller-gen: tools/go.mod
 	go build -C tools -o ../bin/ sigs.k8s.io/controller-tools/cmd/controller-gen
 bin/testsum bin/fresh bin/compat: $(wildcard tools/*/*.go)

@@ -128,10 +128,14 @@ func TestNoForeignWriteIsMissed(t *testing.T) {
 	}
 	end := time.Now().Add(*budget)
 	n := uint64(0)
-	for ; n < episodes || time.Now().Before(end); n++ {
+	least := uint64(episodes)
+	if testing.Short() { // the rounds below still bring every kind to its floor
+		least /= 2
+	}
+	for ; n < least || time.Now().Before(end); n++ {
 		round(n, func(string) bool { return true })
 	}
-	for last := n + 2*episodes; n < last; n++ { // controllers may have taken part of what a kind needs
+	for last := n + 3*episodes - least; n < last; n++ { // controllers may have taken part of what a kind needs
 		round(n, func(kind string) bool { return counts[kind].below(kind) })
 	}
 	report(t, counts)

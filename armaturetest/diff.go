@@ -93,7 +93,7 @@ func diffLines(a, b []string) []diffLine {
 		common[i] = make([]int, len(b)+1)
 	}
 	for i, line := range slices.Backward(a) {
-		for j := len(b) - 1; j >= 0; j-- {
+		for j := range slices.Backward(b) {
 			common[i][j] = max(common[i+1][j], common[i][j+1])
 			if line == b[j] {
 				common[i][j] = common[i+1][j+1] + 1

@@ -137,7 +137,7 @@ func (s *witness) end() int {
 		select {
 		case <-ended:
 			return s.cmd.ProcessState.ExitCode()
-		case <-time.After(200 * time.Millisecond):
+		case <-time.After(time.Second):
 		}
 	}
 }
