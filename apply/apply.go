@@ -51,6 +51,10 @@ type Options struct {
 	// stay to remove it. The objects then outlive their owner.
 	NoFinalizer bool
 
+	// TypedAnswers creates typed objects with the client's Patch instead of its Apply. The request is the
+	// same, but the answer arrives as the Go type, and as protobuf for built-in kinds.
+	TypedAnswers bool
+
 	Live   client.Reader // Deprecated: use APIReader.
 	Former []string      // Deprecated: use FormerManagers.
 }
@@ -75,6 +79,7 @@ type Applier struct {
 	adoptableKinds       []string // kinds
 	ownerKinds           []schema.GroupVersionKind
 	noFinalizer          bool
+	typedAnswers         bool
 	checkedManagedFields atomic.Bool // whether the cache keeps them
 }
 
@@ -84,6 +89,7 @@ func New(c client.Client, controller string, opts Options) *Applier {
 	a := &Applier{
 		client: c, apiReader: c, now: time.Now, controller: controller, formerManagers: slices.Concat(opts.FormerManagers, opts.Former), kinds: builtin, serverMinor: opts.Minor, //nolint:forbidigo // the system clock is the default
 		listByOwner: opts.ListByOwner, fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers, noFinalizer: opts.NoFinalizer,
+		typedAnswers: opts.TypedAnswers,
 	}
 	if reader := cmp.Or(opts.APIReader, opts.Live); reader != nil {
 		a.apiReader = reader
@@ -273,7 +279,7 @@ func (a *Applier) create(ctx context.Context, req request, last record) (Result,
 	if d, err = d.withGenerated(req); err != nil {
 		return Result{}, err
 	}
-	live, err := a.send(ctx, req, d)
+	live, err := a.sendCreation(ctx, req, d)
 	if apierrors.IsForbidden(err) {
 		err = classifyError(err, "create", req.key)
 	}

@@ -240,7 +240,9 @@ func (f *fixture) exactAfterOneApply(o forms) {
 	if again, err := object.Tree(f.Scheme(), o.untyped); err != nil || !equality.Semantic.DeepEqual(o.tree, again) {
 		f.Errorf("%s: the unstructured form has another tree: %v\n%s", name, err, cmp.Diff(o.tree, again))
 	}
-	if _, err := f.applier.Apply(f.Context(), f.owner, "store", o.typed); err != nil {
+	first := &counted{Client: f.WithWatch}
+	creator := apply.New(first, otherController, apply.Options{TypedAnswers: true})
+	if _, err := creator.Apply(f.Context(), f.owner, "store", o.typed); err != nil {
 		text, _ := json.MarshalIndent(o.tree, "", " ")
 		f.Fatalf("%s: %v\n%s", name, err, text)
 	}
@@ -250,6 +252,12 @@ func (f *fixture) exactAfterOneApply(o forms) {
 	reason := ""
 	if why := notExact[o.untyped.GetKind()]; why != nil {
 		reason = why(o.tree)
+	}
+	created := first.applies // 1 for a kind without a Go type
+	res, err := creator.Apply(f.Context(), f.owner, "store", o.typed)
+	exact := res.RequeueAfter == 0 || o.untyped.GetKind() == "Pod" // some are exact only to a new process, whatever the type of the answer
+	if err != nil || res.Op != object.OpNone || first.applies > created || exact != (reason == "") {
+		f.Errorf("%s: after a typed answer, %d applies and another in %s, %v; known as not exact: %q", name, first.applies, res.RequeueAfter, err, reason)
 	}
 	for form, desired := range map[string]object.Object{"typed": o.typed, "unstructured": o.untyped} {
 		c := &counted{Client: f.WithWatch}
