@@ -152,13 +152,20 @@ func (r *Role[C]) findProblems(known affinities) []string {
 			problems = append(problems, problem)
 		}
 	}
+	requirePort := func(name string) {
+		if r.findPort(name) == nil {
+			require(false, fmt.Sprintf("its container has no port %q", name))
+		}
+	}
 	require(valid.DNSLabel(r.Name), "its name is no DNS label")
 	require(r.Container.Image == "" && r.Container.Args == nil && r.Container.Resources.Size() == 0, "its container sets image, arguments or resources; use Image, Command and Defaults")
 	require(r.findPort("") == nil, "a port has no name")
 	for _, name := range r.ServicePorts {
-		require(r.findPort(name) != nil, fmt.Sprintf("its container has no port %q", name))
+		requirePort(name)
 	}
-	require(r.MetricsPort == "" || r.findPort(r.MetricsPort) != nil, fmt.Sprintf("its container has no port %q", r.MetricsPort))
+	if r.MetricsPort != "" {
+		requirePort(r.MetricsPort)
+	}
 	require(len(r.DataVolumes) == 0 || r.kind() == workload.StatefulSet, "only a StatefulSet has data volumes")
 	taken := []string{pod.TmpVolume}
 	for _, v := range r.DataVolumes {

@@ -150,11 +150,11 @@ type inventory[T component.Owner, C Config] struct {
 	spec    Spec[C]
 	wanted  []groupID // sorted
 	owned   map[object.Key]object.Object
-	byGroup map[groupID][]object.Key // of the owned objects of role groups and roles
+	byGroup map[groupID][]object.Object // owned objects of role groups and roles
 }
 
 func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Object) *inventory[T, C] {
-	inv := &inventory[T, C]{Operator: o, owner: owner, spec: o.product.Spec(owner), owned: owned, byGroup: map[groupID][]object.Key{}}
+	inv := &inventory[T, C]{Operator: o, owner: owner, spec: o.product.Spec(owner), owned: owned, byGroup: map[groupID][]object.Object{}}
 	for role, spec := range inv.spec.Roles {
 		if spec == nil {
 			delete(inv.spec.Roles, role)
@@ -166,19 +166,26 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 	}
 	slices.SortFunc(inv.wanted, compareIDs)
 	ids := map[string]groupID{} // by component
+	var unplaced []object.Object
 	for _, obj := range owned {
 		name := component.NameOf(obj)
-		if _, known := ids[name]; !known && name == readGroupID(obj).componentName() {
-			ids[name] = readGroupID(obj)
+		id, known := ids[name]
+		if !known {
+			if id = readGroupID(obj); name != id.componentName() {
+				unplaced = append(unplaced, obj)
+				continue
+			}
+			ids[name] = id
 		}
+		inv.byGroup[id] = append(inv.byGroup[id], obj)
 	}
-	for key, obj := range owned {
+	for _, obj := range unplaced {
 		id, known := ids[component.NameOf(obj)] // one edited label must not take an object out of its group
 		if !known && readGroupID(obj).name != "" {
 			id, known = ids[readGroupID(obj).componentName()]
 		}
 		if known {
-			inv.byGroup[id] = append(inv.byGroup[id], key)
+			inv.byGroup[id] = append(inv.byGroup[id], obj)
 		}
 	}
 	return inv
@@ -187,8 +194,10 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 // objectsOf returns the owned objects of a role group or role.
 func (inv *inventory[T, C]) objectsOf(id groupID) map[object.Key]object.Object {
 	objects := map[object.Key]object.Object{}
-	for _, key := range inv.byGroup[id] {
-		objects[key] = inv.owned[key]
+	for key, obj := range inv.owned {
+		if slices.Contains(inv.byGroup[id], obj) {
+			objects[key] = obj
+		}
 	}
 	return objects
 }
@@ -223,11 +232,8 @@ func (inv *inventory[T, C]) findWorkload(id groupID) object.Object {
 	var found object.Object
 	name := inv.objectName(id)
 	for _, k := range workload.Kinds() {
-		for _, key := range inv.byGroup[id] {
-			if key.GVK.Kind != k.Name || key.Name != name {
-				continue
-			}
-			if obj := inv.owned[key]; workload.ViewOf(obj) != nil && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
+		for _, obj := range inv.byGroup[id] {
+			if k.Is(obj) && obj.GetName() == name && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
 				found = obj
 			}
 		}

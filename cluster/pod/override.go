@@ -178,12 +178,12 @@ func (b Base) checkMounts(required, mounts []corev1.VolumeMount, volumes map[str
 // findShadowedPath returns the path of a mount, or of a generated file in it, that is at or below another mount.
 func (b Base) findShadowedPath(required corev1.VolumeMount, mountPath string) string {
 	paths := []string{path.Join("/", required.MountPath)}
-	if required.Name == ConfigVolume {
+	prefix := strings.TrimSuffix(path.Join("/", mountPath), "/") + "/"
+	if required.Name == ConfigVolume && strings.HasPrefix(prefix, paths[0]) {
 		for _, file := range b.Files {
 			paths = append(paths, path.Join(paths[0], file))
 		}
 	}
-	prefix := strings.TrimSuffix(path.Join("/", mountPath), "/") + "/"
 	for _, p := range paths {
 		if strings.HasPrefix(p+"/", prefix) {
 			return p
