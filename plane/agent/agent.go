@@ -81,6 +81,7 @@ func run(ctx context.Context, o options) error {
 		return fmt.Errorf("reading %s: %w", o.kubeconfig, err)
 	}
 	cfg.QPS = -1
+	cfg.DisableCompression = true // the server would keep a compressor for each watch
 	cfg.ContentType = "application/vnd.kubernetes.protobuf"
 	cfg.AcceptContentTypes = "application/vnd.kubernetes.protobuf,application/json"
 
