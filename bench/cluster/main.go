@@ -49,7 +49,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	flags := flag.NewFlagSet("bench-cluster", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	flags.IntVar(&o.clusters, "clusters", 100, "clusters of four role groups, for each operator")
-	flags.IntVar(&o.rounds, "rounds", 5, "passes over each cluster, in each phase")
+	flags.IntVar(&o.rounds, "rounds", 20, "passes over each cluster, in each phase")
 	flags.DurationVar(&o.calm, "calm", 6*time.Second, "how long an operator must send nothing before its clusters count as created")
 	flags.StringVar(&o.plane, "plane", cmp.Or(os.Getenv("ARMATURE_PLANE"), "bin/plane"), "the plane program")
 	flags.StringVar(&o.out, "out", "bench/out/cluster.json", "file for the results")
