@@ -114,7 +114,9 @@ SLOW := ./cmd/armature/command ./cluster/acceptance ./operators/terdut ./operato
 # of plane: beside the busy packages, products would be slow to start.
 CONTAINERS := $(wildcard ./operators/trino ./operators/terdut/demo ./cluster/acceptance/volumes ./operators/zookeeper)
 
-PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(shell go list $(RACED) $(SLOW) $(CONTAINERS) $(FUZZED_PACKAGES)),$(shell go list ./...)))
+# Before 4.4, make does not export to $(shell), and it never stops if that fails.
+list_packages = $(or $(shell GOWORK=off go list $(1)),$(error go list $(1) has failed))
+PLAIN = $(patsubst github.com/armature-go/armature%,.%,$(filter-out $(call list_packages,$(RACED) $(SLOW) $(CONTAINERS) $(FUZZED_PACKAGES)),$(call list_packages,./...)))
 
 # A job tests one package at a time. Three keep two cores busy while one waits; more would starve
 # tests that have deadlines.
