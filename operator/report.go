@@ -110,7 +110,7 @@ func (p *pass) reportCreations(reports []component.Report) {
 }
 
 // dropCreationEvents is for a new owner of a busy controller: an event costs the API server about as much as
-// an object, and the log and the status name the objects, too.
+// an object, and the log names the objects, too.
 func (p *pass) dropCreationEvents() {
 	p.events = slices.DeleteFunc(p.events, func(e passEvent) bool {
 		return e.eventType == corev1.EventTypeNormal && e.reason == eventsOf[object.OpCreated].reason
