@@ -191,8 +191,8 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 	return inv
 }
 
-// objectsOf returns the owned objects of a role group or role.
-func (inv *inventory[T, C]) objectsOf(id groupID) map[object.Key]object.Object {
+// groupObjects returns the owned objects of a role group or role.
+func (inv *inventory[T, C]) groupObjects(id groupID) map[object.Key]object.Object {
 	objects := map[object.Key]object.Object{}
 	for key, obj := range inv.owned {
 		if slices.Contains(inv.byGroup[id], obj) {
@@ -233,7 +233,7 @@ func (inv *inventory[T, C]) findWorkload(id groupID) object.Object {
 	name := inv.objectName(id)
 	for _, k := range workload.Kinds() {
 		for _, obj := range inv.byGroup[id] {
-			if k.Is(obj) && obj.GetName() == name && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
+			if k.Matches(obj) && obj.GetName() == name && (found == nil || obj.GetCreationTimestamp().After(found.GetCreationTimestamp().Time)) {
 				found = obj
 			}
 		}

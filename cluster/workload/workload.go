@@ -68,8 +68,8 @@ type View struct {
 	RolledOut               bool // as far as the update strategy wants it
 }
 
-// Is reports whether an object is a workload of the kind.
-func (k *Kind) Is(obj object.Object) bool { return k.view(obj) != nil }
+// Matches reports whether an object is a workload of the kind.
+func (k *Kind) Matches(obj object.Object) bool { return k.view(obj) != nil }
 
 // ViewOf returns the view of a workload, and nil for any other object.
 func ViewOf(obj object.Object) *View {
