@@ -23,17 +23,17 @@ var (
 
 // Matching returns a check for texts that match a regular expression. It panics if that does not compile.
 func Matching(pattern string) func(string) bool {
-	return cachePassed(regexp.MustCompile(pattern).MatchString)
+	return cacheTrueResults(regexp.MustCompile(pattern).MatchString)
 }
 
 func cacheValidNames(problems func(string) []string) func(string) bool {
-	return cachePassed(func(name string) bool { return len(problems(name)) == 0 })
+	return cacheTrueResults(func(name string) bool { return len(problems(name)) == 0 })
 }
 
 // slots is how many names a check remembers at most.
 const slots = 256
 
-func cachePassed(isValid func(string) bool) func(string) bool {
+func cacheTrueResults(isValid func(string) bool) func(string) bool {
 	var passed [slots]atomic.Pointer[string]
 	seed := maphash.MakeSeed()
 	return func(name string) bool {
