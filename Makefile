@@ -288,8 +288,9 @@ bin/kustomize: Makefile
 
 # --- tools
 
-# conda-forge's build saves compiling a thousand packages.
-LINTER_VERSION := 2.12.2
+# conda-forge's build saves compiling a thousand packages. Not 2.12: its cache answers with the paths of
+# another clone, to which no exclusion applies. 2.15 is right again.
+LINTER_VERSION := 2.11.4
 LINTER_DIR := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/armature/golangci-lint-$(LINTER_VERSION)
 bin/golangci-lint: Makefile
 	[ -d '$(LINTER_DIR)' ] || ! command -v micromamba >/dev/null || \
