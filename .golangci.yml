@@ -209,8 +209,7 @@ linters:
         linters: [gochecknoinits] # scheme registration
 formatters:
   enable:
-    - gofumpt
-    - goimports
+    - gofumpt # make fmt adds goimports, which is slow and finds nothing more in code that compiles
 issues:
   max-issues-per-linter: 0
   max-same-issues: 0

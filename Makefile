@@ -172,7 +172,7 @@ format: bin/golangci-lint ## is everything formatted? (make fmt does it)
 
 .PHONY: fmt
 fmt: bin/golangci-lint ## format everything
-	bin/golangci-lint fmt
+	bin/golangci-lint fmt --enable gofumpt,goimports
 
 # These analyze all that a package imports. The main package of plane imports Kubernetes' programs, and only starts them.
 DEEP_LINTERS := govet,staticcheck,exhaustive,modernize,bodyclose,nilerr,nilnesserr,unparam,unused,fatcontext
