@@ -255,7 +255,9 @@ func (f *fixture) exactAfterOneApply(o forms) {
 	}
 	created := first.applies // 1 for a kind without a Go type
 	res, err := creator.Apply(f.Context(), f.owner, "store", o.typed)
-	exact := res.RequeueAfter == 0 || o.untyped.GetKind() == "Pod" // some are exact only to a new process, whatever the type of the answer
+	// Admission appends to a pod's tolerations, which are owned as a whole. Only a later payload includes them.
+	_, tolerates, _ := unstructured.NestedFieldNoCopy(o.tree, "spec", "tolerations")
+	exact := res.RequeueAfter == 0 || tolerates && o.untyped.GetKind() == "Pod"
 	if err != nil || res.Op != object.OpNone || first.applies > created || exact != (reason == "") {
 		f.Errorf("%s: after a typed answer, %d applies and another in %s, %v; known as not exact: %q", name, first.applies, res.RequeueAfter, err, reason)
 	}

@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/apply"
@@ -84,6 +85,13 @@ func (c *gate) Apply(ctx context.Context, obj runtime.ApplyConfiguration, opts .
 		return errClosed
 	}
 	return c.Client.Apply(ctx, obj, opts...)
+}
+
+func (c *gate) Patch(ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+	if c.closed && patch.Type() == types.ApplyPatchType {
+		return errClosed
+	}
+	return c.Client.Patch(ctx, obj, patch, opts...)
 }
 
 // Whatever others write, and in which way: the applier sends an apply if and only if the server would change
@@ -201,7 +209,7 @@ func (e *episode) run() {
 	desired := sample(e.g.Rand, e.kind, e.ns, e.name)
 	c := &gate{Client: e.WithWatch}
 	now := time.Now()
-	warm := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch, Now: func() time.Time { return now }})
+	warm := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch, Now: func() time.Time { return now }, TypedAnswers: true})
 	if err := e.applyAsInAPass(c, warm, desired); err != nil {
 		e.Errorf("%s: %v", e.name, err)
 		return
