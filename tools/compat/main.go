@@ -112,15 +112,7 @@ func (t trial) run(ctx context.Context, r row) (res result) {
 	if res.dir, res.err = os.MkdirTemp("", "compat-"); res.err != nil {
 		return res
 	}
-	if res.err = copyTree(t.tree, res.dir); res.err != nil {
-		return res
-	}
-	for _, without := range r.without {
-		if res.err = os.RemoveAll(filepath.Join(res.dir, without)); res.err != nil {
-			return res
-		}
-	}
-	if res.err = t.swap(ctx, res.dir, r); res.err != nil {
+	if res.err = t.prepare(ctx, res.dir, r); res.err != nil {
 		return res
 	}
 	for _, stage := range []struct {
@@ -133,6 +125,19 @@ func (t trial) run(ctx context.Context, r row) (res result) {
 	}
 	res.err = os.RemoveAll(res.dir)
 	return res
+}
+
+// prepare fills a directory with the packages and requirements of a row.
+func (t trial) prepare(ctx context.Context, dir string, r row) error {
+	if err := copyTree(t.tree, dir); err != nil {
+		return err
+	}
+	for _, without := range r.without {
+		if err := os.RemoveAll(filepath.Join(dir, without)); err != nil {
+			return err
+		}
+	}
+	return t.swap(ctx, dir, r)
 }
 
 // each runs a command of Go over all packages.

@@ -67,6 +67,15 @@ func TestSwapWithoutImports(t *testing.T) {
 	}
 }
 
+// A new import or requirement can rule out an older row. That shows without compiling anything.
+func TestOlderRowsResolve(t *testing.T) {
+	for _, r := range rows[1:] {
+		if err := (trial{tree: "../..", log: t.Output()}).prepare(t.Context(), t.TempDir(), r); err != nil {
+			t.Errorf("%s: %v", r.name, err)
+		}
+	}
+}
+
 func TestVersionsOfARow(t *testing.T) {
 	for module, want := range map[string]string{
 		"sigs.k8s.io/controller-runtime": "v0.24.1", "k8s.io/client-go": "v0.36.6", "k8s.io/component-base": "v0.36.6",

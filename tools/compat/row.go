@@ -13,14 +13,14 @@ import (
 type row struct {
 	name, runtime, k8s string
 	without            []string
-	unneeded           string // path prefix of modules that only those require, and that want newer libraries
+	unneeded           []string // path prefixes of modules that only those require, and that want newer libraries
 }
 
 // rows are the combinations that are supported; see docs/compatibility.md.
 var rows = []row{
-	{"0.25/0.37", "v0.25.2", "v0.37.2", nil, ""},
-	{"0.24/0.36", "v0.24.1", "v0.36.6", nil, ""},
-	{"0.23/0.35", "v0.23.3", "v0.35.10", []string{"kinds", "cmd/armature"}, "github.com/cloudnative-pg/"}, // the types of CloudNativePG want 0.36
+	{"0.25/0.37", "v0.25.2", "v0.37.2", nil, nil},
+	{"0.24/0.36", "v0.24.1", "v0.36.6", nil, nil},
+	{"0.23/0.35", "v0.23.3", "v0.35.10", []string{"kinds", "cmd/armature", "compose/internal/acceptance"}, []string{"github.com/cloudnative-pg/", "helm.sh/"}},
 }
 
 // choose returns the row of a name, or all.
@@ -79,8 +79,9 @@ func (t trial) swap(ctx context.Context, dir string, r row) error {
 	edit := []string{"mod", "edit"}
 	for _, m := range before {
 		version := r.version(m.Path)
+		unneeded := slices.ContainsFunc(r.unneeded, func(prefix string) bool { return strings.HasPrefix(m.Path, prefix) })
 		switch {
-		case m.Indirect, slices.Contains(moves, m.Path), r.unneeded != "" && strings.HasPrefix(m.Path, r.unneeded):
+		case m.Indirect, slices.Contains(moves, m.Path), unneeded:
 			edit = append(edit, "-droprequire="+m.Path)
 		case version != "":
 			edit = append(edit, "-require="+m.Path+"@"+version)
