@@ -191,8 +191,8 @@ func (o *Operator[T, C]) newInventory(owner T, owned map[object.Key]object.Objec
 	return inv
 }
 
-// groupObjects returns the owned objects of a role group or role.
-func (inv *inventory[T, C]) groupObjects(id groupID) map[object.Key]object.Object {
+// objectsInGroup returns the owned objects of a role group or role.
+func (inv *inventory[T, C]) objectsInGroup(id groupID) map[object.Key]object.Object {
 	objects := map[object.Key]object.Object{}
 	for key, obj := range inv.owned {
 		if slices.Contains(inv.byGroup[id], obj) {

@@ -37,7 +37,7 @@ func (b *builder[T, C]) buildRemovals(namesErr error) []*componentBuilder[T, C] 
 		}
 		c := b.newComponent(id, id.componentName(), id.conditionType(removedSuffix))
 		group := retire.Group{
-			Options: b.product.Retire, Objects: b.groupObjects(id), Workload: b.findWorkload(id), Decommission: c.newHookRunner(Decommission, b.newGroup(id)),
+			Options: b.product.Retire, Objects: b.objectsInGroup(id), Workload: b.findWorkload(id), Decommission: c.newHookRunner(Decommission, b.newGroup(id)),
 			DeleteClaims: cmp.Or(annotations[DeleteClaimsAnnotation], annotations[formerDeleteClaimsAnnotation]) == "true",
 		}
 		switch {

@@ -112,7 +112,7 @@ func (t trial) run(ctx context.Context, r row) (res result) {
 	if res.dir, res.err = os.MkdirTemp("", "compat-"); res.err != nil {
 		return res
 	}
-	if res.err = t.prepare(ctx, res.dir, r); res.err != nil {
+	if res.err = t.copyModuleForRow(ctx, res.dir, r); res.err != nil {
 		return res
 	}
 	for _, stage := range []struct {
@@ -127,8 +127,8 @@ func (t trial) run(ctx context.Context, r row) (res result) {
 	return res
 }
 
-// prepare fills a directory with the packages and requirements of a row.
-func (t trial) prepare(ctx context.Context, dir string, r row) error {
+// copyModuleForRow fills a directory with the packages and requirements of a row.
+func (t trial) copyModuleForRow(ctx context.Context, dir string, r row) error {
 	if err := copyTree(t.tree, dir); err != nil {
 		return err
 	}

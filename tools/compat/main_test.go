@@ -70,7 +70,7 @@ func TestSwapWithoutImports(t *testing.T) {
 // A new import or requirement can rule out an older row. That shows without compiling anything.
 func TestOlderRowsResolve(t *testing.T) {
 	for _, r := range rows[1:] {
-		if err := (trial{tree: "../..", log: t.Output()}).prepare(t.Context(), t.TempDir(), r); err != nil {
+		if err := (trial{tree: "../..", log: t.Output()}).copyModuleForRow(t.Context(), t.TempDir(), r); err != nil {
 			t.Errorf("%s: %v", r.name, err)
 		}
 	}
