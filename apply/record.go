@@ -293,7 +293,7 @@ func (a *Applier) recordAnswer(ctx context.Context, req request, p payload, live
 	if err != nil {
 		return err
 	}
-	if !rec.alwaysApply {
+	if !rec.alwaysApply && !rec.exact {
 		missing := rec.fields.FindUnresolved(withoutIdentity(p.tree), live)
 		rec.alwaysApply = missing != ""
 		if before, _ := a.records.get(req.owner.GetUID(), req.key); missing != "" && !before.alwaysApply {
