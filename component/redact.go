@@ -70,7 +70,9 @@ func (e Env) errorText(err error) string {
 // redactReport removes secret values from everything that the component reports.
 func (r *componentRun) redactReport() {
 	secrets := r.pass.env.Secrets
-	r.report.Condition.Message = secrets.Text(r.report.Condition.Message)
+	if r.report.Condition.Message != healthyMessage { // a constant, and the usual case
+		r.report.Condition.Message = secrets.Text(r.report.Condition.Message)
+	}
 	for i := range r.report.States {
 		r.report.States[i].Message = secrets.Text(r.report.States[i].Message)
 	}
