@@ -3,6 +3,7 @@ package apply
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"io"
 	"maps"
@@ -51,6 +52,17 @@ func Decoding(scheme *runtime.Scheme) func(http.RoundTripper) http.RoundTripper 
 	}
 }
 
+// skipRepairKey is the context key of requests whose answers [Decoding] passes on unchecked.
+type skipRepairKey struct{}
+
+// skipRepairIfDecoded returns the context for a request whose answer is the object again, but read as a tree.
+func skipRepairIfDecoded(ctx context.Context, obj object.Object) context.Context {
+	if CheckDecoded("", obj) != nil {
+		return ctx
+	}
+	return context.WithValue(ctx, skipRepairKey{}, true)
+}
+
 type decodingTransport struct {
 	next    http.RoundTripper
 	decoder decoder
@@ -62,12 +74,12 @@ func (d *decodingTransport) WrappedRoundTripper() http.RoundTripper { return d.n
 // RoundTrip implements [http.RoundTripper].
 func (d *decodingTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	res, err := d.next.RoundTrip(req)
-	if err != nil || res.StatusCode >= http.StatusMultipleChoices || !d.handles(req) || !strings.HasPrefix(res.Header.Get("Content-Type"), runtime.ContentTypeJSON) {
+	if err != nil || req.Context().Value(skipRepairKey{}) != nil || res.StatusCode >= http.StatusMultipleChoices || !d.handles(req) || !strings.HasPrefix(res.Header.Get("Content-Type"), runtime.ContentTypeJSON) {
 		return res, err
 	}
 	check := d.decoder.repairAnswer
 	if watch := req.URL.Query().Get("watch"); watch == "true" || watch == "1" {
-		check = d.decoder.repairEvent
+		check = (&eventDecoder{decoder: d.decoder}).repairEvent
 	}
 	res.Body = &valueReader{Closer: res.Body, from: json.NewDecoder(res.Body), check: check}
 	res.ContentLength = -1
@@ -109,13 +121,28 @@ func (v *valueReader) Read(p []byte) (int, error) {
 // decoder replaces objects that cannot be decoded, and returns all else unchanged.
 type decoder struct{ scheme *runtime.Scheme }
 
-// repairEvent does so for the event of a watch.
-func (d decoder) repairEvent(raw json.RawMessage) json.RawMessage {
+// eventDecoder is the decoder of one watch.
+type eventDecoder struct {
+	decoder
+
+	kind metav1.TypeMeta // of the first event; the others have the same, except for an error, which is the last
+}
+
+// typedEvent is the event of a watch, with an object of a Go type.
+type typedEvent struct {
+	Object runtime.Object `json:"object"`
+}
+
+// repairEvent does so for an event. Once the kind is known, it decodes a good one only once.
+func (d *eventDecoder) repairEvent(raw json.RawMessage) json.RawMessage {
+	if like, err := d.scheme.New(d.kind.GroupVersionKind()); err == nil && utiljson.Unmarshal(raw, &typedEvent{like}) == nil {
+		return raw
+	}
 	var e struct {
 		Type   string          `json:"type"`
 		Object json.RawMessage `json:"object"`
 	}
-	if err := json.Unmarshal(raw, &e); err != nil {
+	if json.Unmarshal(raw, &e) != nil || d.kind.Kind == "" && json.Unmarshal(e.Object, &d.kind) != nil {
 		return raw
 	}
 	fixed := d.repairAnswer(e.Object)

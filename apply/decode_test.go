@@ -150,6 +150,8 @@ func TestDecodingLeavesTheRest(t *testing.T) {
 		{"a good list", crates, "application/json", list(good, good), 0},
 		{"a list", crates, "application/json", list(good, bad, good), 1},
 		{"a watch", crates + "?watch=true", "application/json", event("ADDED", good) + event("ADDED", bad) + bookmark + event("MODIFIED", bad) + event("DELETED", good), 2},
+		{"a watch that begins badly", crates + "?watch=true", "application/json", event("ADDED", bad) + event("ADDED", good) + event("MODIFIED", bad), 2},
+		{"a watch of a kind that minds the whole", crates + "?watch=true", "application/json", event("ADDED", moodily) + event("MODIFIED", moodily), 2},
 		{"an error in a watch", crates + "?watch=1", "application/json", event("ERROR", `{"kind":"Status","apiVersion":"v1","status":"Failure","code":410}`), 0},
 		{"a kind that minds the whole", crates + "/x", "application/json", moodily, 1},
 		{"another group", "/apis/other.armature.dev/v1/crates", "application/json", bad, 0},
