@@ -9,8 +9,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -51,9 +49,9 @@ type Options struct {
 	// stay to remove it. The objects then outlive their owner.
 	NoFinalizer bool
 
-	// TypedAnswers creates typed objects with the client's Patch instead of its Apply. The request is the
-	// same, but the answer arrives as the Go type, and as protobuf for built-in kinds.
-	TypedAnswers bool
+	// UsePatch sends applies with the client's Patch instead of its Apply. They have the same effect, and
+	// cost the API server and the caller less.
+	UsePatch bool
 
 	Live   client.Reader // Deprecated: use APIReader.
 	Former []string      // Deprecated: use FormerManagers.
@@ -79,7 +77,7 @@ type Applier struct {
 	adoptableKinds       []string // kinds
 	ownerKinds           []schema.GroupVersionKind
 	noFinalizer          bool
-	typedAnswers         bool
+	usePatch             bool
 	checkedManagedFields atomic.Bool // whether the cache keeps them
 }
 
@@ -89,7 +87,7 @@ func New(c client.Client, controller string, opts Options) *Applier {
 	a := &Applier{
 		client: c, apiReader: c, now: time.Now, controller: controller, formerManagers: slices.Concat(opts.FormerManagers, opts.Former), kinds: builtin, serverMinor: opts.Minor, //nolint:forbidigo // the system clock is the default
 		listByOwner: opts.ListByOwner, fieldSets: &fieldset.Cache{}, adoptableKinds: opts.AdoptableKinds, ownerKinds: opts.OwnerKinds, formerFinalizers: opts.FormerFinalizers, noFinalizer: opts.NoFinalizer,
-		typedAnswers: opts.TypedAnswers,
+		usePatch: opts.UsePatch,
 	}
 	if reader := cmp.Or(opts.APIReader, opts.Live); reader != nil {
 		a.apiReader = reader
@@ -342,34 +340,6 @@ func (a *Applier) update(ctx context.Context, req request, existing object.Objec
 		a.countUpdate(req, d, why, live)
 	}
 	return a.recordResult(ctx, req, d, d.op, live)
-}
-
-// neverStored is a resource version that no object has: etcd counts from 1, and the first object that it
-// stores gets 2. With it the server refuses an apply (409) unless that creates the object.
-const neverStored = "1"
-
-// send applies the payload of a decision, and returns the object as the server answers. It takes over fields
-// from other managers, unless another owner comes first.
-func (a *Applier) send(ctx context.Context, req request, d decision, opts ...client.ApplyOption) (*unstructured.Unstructured, error) {
-	live := &unstructured.Unstructured{Object: runtime.DeepCopyJSON(d.payload.tree)}
-	opts = append(opts, client.FieldOwner(a.FieldManager(req.owner)))
-	if d.existing == nil {
-		live.SetResourceVersion(neverStored)
-	} else {
-		live.SetUID(d.existing.GetUID())
-		if d.precedingOwner == "" {
-			opts = append(opts, client.ForceOwnership)
-		}
-	}
-	err := a.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(live), opts...)
-	switch {
-	case err == nil:
-		return live, CheckDecoded(live.GetKind()+" "+live.GetName(), live)
-	case d.precedingOwner != "" && isFieldConflict(err):
-		return nil, &ConflictError{Key: req.key, Holder: d.precedingOwner}
-	default:
-		return nil, err
-	}
 }
 
 // rereadIfUnsure returns the object from a live read where the cache is not enough: for a value that seems to

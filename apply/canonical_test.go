@@ -241,7 +241,7 @@ func (f *fixture) exactAfterOneApply(o forms) {
 		f.Errorf("%s: the unstructured form has another tree: %v\n%s", name, err, cmp.Diff(o.tree, again))
 	}
 	first := &counted{Client: f.WithWatch}
-	creator := apply.New(first, otherController, apply.Options{TypedAnswers: true})
+	creator := apply.New(first, otherController, apply.Options{UsePatch: true})
 	if _, err := creator.Apply(f.Context(), f.owner, "store", o.typed); err != nil {
 		text, _ := json.MarshalIndent(o.tree, "", " ")
 		f.Fatalf("%s: %v\n%s", name, err, text)
@@ -253,12 +253,11 @@ func (f *fixture) exactAfterOneApply(o forms) {
 	if why := notExact[o.untyped.GetKind()]; why != nil {
 		reason = why(o.tree)
 	}
-	created := first.applies // 1 for a kind without a Go type
 	res, err := creator.Apply(f.Context(), f.owner, "store", o.typed)
 	// Admission appends to a pod's tolerations, which are owned as a whole. Only a later payload includes them.
 	_, tolerates, _ := unstructured.NestedFieldNoCopy(o.tree, "spec", "tolerations")
 	exact := res.RequeueAfter == 0 || tolerates && o.untyped.GetKind() == "Pod"
-	if err != nil || res.Op != object.OpNone || first.applies > created || exact != (reason == "") {
+	if err != nil || res.Op != object.OpNone || first.applies != 1 || exact != (reason == "") {
 		f.Errorf("%s: after a typed answer, %d applies and another in %s, %v; known as not exact: %q", name, first.applies, res.RequeueAfter, err, reason)
 	}
 	for form, desired := range map[string]object.Object{"typed": o.typed, "unstructured": o.untyped} {

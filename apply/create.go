@@ -2,12 +2,8 @@ package apply
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"maps"
 
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/armature-go/armature/object"
@@ -67,29 +63,4 @@ func (a *Applier) createUnread(ctx context.Context, req request) (Result, error)
 	}
 	a.records.markTaken(req.owner.GetUID(), req.key) // a filtered cache never shows the objects of others
 	return a.createOrUpdate(ctx, req, nil)
-}
-
-// sendCreation is send for an object that does not exist.
-func (a *Applier) sendCreation(ctx context.Context, req request, d decision) (object.Object, error) {
-	if _, untyped := req.desired.(runtime.Unstructured); untyped || !a.typedAnswers {
-		return a.send(ctx, req, d)
-	}
-	live, err := object.NewForKind(a.client.Scheme(), req.key.GVK)
-	if err != nil {
-		return nil, err
-	}
-	live.SetNamespace(req.key.Namespace)
-	live.SetName(req.key.Name)
-	tree := maps.Clone(d.payload.tree)
-	metadata, _ := tree["metadata"].(map[string]any) // it has the name
-	metadata = maps.Clone(metadata)
-	tree["metadata"], metadata["resourceVersion"] = metadata, neverStored
-	raw, err := json.Marshal(tree)
-	if err != nil {
-		return nil, err
-	}
-	if err := a.client.Patch(ctx, live, client.RawPatch(types.ApplyPatchType, raw), client.FieldOwner(a.FieldManager(req.owner))); err != nil {
-		return nil, err
-	}
-	return live, CheckDecoded(req.key.GVK.Kind+" "+req.key.Name, live)
 }

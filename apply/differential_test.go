@@ -209,7 +209,7 @@ func (e *episode) run() {
 	desired := sample(e.g.Rand, e.kind, e.ns, e.name)
 	c := &gate{Client: e.WithWatch}
 	now := time.Now()
-	warm := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch, Now: func() time.Time { return now }, TypedAnswers: true})
+	warm := apply.New(c, otherController, apply.Options{APIReader: e.WithWatch, Now: func() time.Time { return now }, UsePatch: true})
 	if err := e.applyAsInAPass(c, warm, desired); err != nil {
 		e.Errorf("%s: %v", e.name, err)
 		return

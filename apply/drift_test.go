@@ -46,6 +46,13 @@ func (c *counted) Apply(ctx context.Context, obj runtime.ApplyConfiguration, opt
 	return c.Client.Apply(ctx, obj, opts...)
 }
 
+func (c *counted) Patch(ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
+	if patch.Type() == types.ApplyPatchType {
+		c.applies++
+	}
+	return c.Client.Patch(ctx, obj, patch, opts...)
+}
+
 // web is a Deployment with whatever can drift.
 func (f *fixture) web(name string) *appsv1.Deployment {
 	labels := map[string]string{"app": name}

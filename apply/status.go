@@ -63,7 +63,7 @@ func (a *Applier) ApplyStatus(ctx context.Context, owner object.Object, status m
 	if !seen {
 		precondition = owner.GetResourceVersion()
 	}
-	live, err := a.sendStatus(ctx, key, status, precondition)
+	live, err := a.sendStatus(skipRepairIfDecoded(ctx, owner), key, status, precondition)
 	if apierrors.IsInvalid(err) {
 		if err := a.removeRetiredConditions(ctx, key, owner, status); err != nil {
 			return nil, classifyError(err, "patch", key)
@@ -197,8 +197,14 @@ func (a *Applier) sendStatus(ctx context.Context, key object.Key, status map[str
 	if resourceVersion != "" {
 		u.SetResourceVersion(resourceVersion)
 	}
-	err = a.client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(a.StatusFieldManager()), client.ForceOwnership)
-	return u, err
+	if !a.usePatch {
+		return u, a.client.Status().Apply(ctx, newApplyConfiguration(u), client.FieldOwner(a.StatusFieldManager()), client.ForceOwnership)
+	}
+	patch, err := newApplyPatch(u.Object)
+	if err != nil {
+		return nil, err
+	}
+	return u, a.client.Status().Patch(ctx, u, patch, client.FieldOwner(a.StatusFieldManager()), client.ForceOwnership, skipDuplicateKeyCheck)
 }
 
 // removeRetiredConditions removes conditions that the operator no longer reports and that the server

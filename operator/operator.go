@@ -299,7 +299,6 @@ func restConfig(opts Options, settings Settings) (*rest.Config, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.UserAgent = opts.Name + "/" + version(opts)
 	cfg.Wrap(countRequests(opts.Name))
-	cfg.Wrap(skipDuplicateKeyCheck)
 	cfg.DisableCompression = true // as Kubernetes' own controllers do: the server would compress each event of a watch
 	cfg.QPS = -1                  // the API server limits by priority and fairness
 	return cfg, nil

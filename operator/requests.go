@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/armature-go/armature/internal/metrics"
@@ -74,27 +73,6 @@ func (c *countingTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	return res, err
 }
 
-// applyTransport saves the API server from parsing each apply a second time. All that it looks for then are
-// duplicate keys, which a tree cannot have; it refuses unknown fields in an apply in any case.
-type applyTransport struct{ next http.RoundTripper }
-
-func skipDuplicateKeyCheck(next http.RoundTripper) http.RoundTripper { return applyTransport{next} }
-
-// WrappedRoundTripper lets client-go find the wrapped transport.
-func (a applyTransport) WrappedRoundTripper() http.RoundTripper { return a.next }
-
-// RoundTrip implements [http.RoundTripper].
-func (a applyTransport) RoundTrip(req *http.Request) (*http.Response, error) {
-	_, inPass := req.Context().Value(requesterKey{}).(*requester)
-	if inPass && req.Header.Get("Content-Type") == string(types.ApplyPatchType) {
-		url := *req.URL
-		url.RawQuery += "&fieldValidation=" + metav1.FieldValidationIgnore // after the field manager
-		req = req.WithContext(req.Context())
-		req.URL = &url
-	}
-	return a.next.RoundTrip(req)
-}
-
 // missingPermissionText matches the refusals that a role can cure, in JSON and in protobuf: by the
 // authorizer, by RBAC's check for escalation, and by the check of owner references. Only the text
 // tells them from those of a quota or a policy.
@@ -139,9 +117,8 @@ func parseRequest(req *http.Request) apiRequest {
 		r.resource += "/" + strings.Join(parts[2:], "/")
 	}
 	r.verb = verbs[req.Method]
-	watch := req.URL.Query().Get("watch")
 	switch named := len(parts) > 1; {
-	case r.verb == "get" && !named && (watch == "true" || watch == "1"):
+	case r.verb == "get" && !named && slices.Contains([]string{"true", "1"}, req.URL.Query().Get("watch")):
 		r.verb = "watch"
 	case r.verb == "get" && !named:
 		r.verb = "list"

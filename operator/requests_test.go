@@ -1,14 +1,10 @@
 package operator
 
 import (
-	"errors"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 func TestRequestsAreReadOffTheirPaths(t *testing.T) {
@@ -60,36 +56,6 @@ func TestOnlySomeRefusalsLackAPermission(t *testing.T) {
 		got := isPermissionMissing(res)
 		if read, err := io.ReadAll(res.Body); got != want || string(read) != body || err != nil {
 			t.Errorf("%.80s: got %t, and read %d of %d bytes: %v", body, got, len(read), len(body), err)
-		}
-	}
-}
-
-// recordingTransport answers nothing, and keeps the last request.
-type recordingTransport struct{ last *http.Request }
-
-func (r *recordingTransport) RoundTrip(req *http.Request) (*http.Response, error) {
-	r.last = req
-	return nil, http.ErrNotSupported
-}
-
-func TestOnlyAppliesOfAPassSkipTheDuplicateKeyCheck(t *testing.T) {
-	inPass := withRequester(t.Context(), nil, types.NamespacedName{})
-	for _, c := range []struct {
-		inPass bool
-		patch  types.PatchType
-		want   string
-	}{
-		{true, types.ApplyPatchType, "fieldManager=m&fieldValidation=Ignore"},
-		{true, types.MergePatchType, "fieldManager=m"},
-		{false, types.ApplyPatchType, "fieldManager=m"},
-	} {
-		req, sent := httptest.NewRequest(http.MethodPatch, "/api/v1/namespaces/n?fieldManager=m", nil), &recordingTransport{}
-		if req.Header.Set("Content-Type", string(c.patch)); c.inPass {
-			req = req.WithContext(inPass)
-		}
-		_, err := skipDuplicateKeyCheck(sent).RoundTrip(req) //nolint:bodyclose // there is no answer
-		if !errors.Is(err, http.ErrNotSupported) || sent.last.URL.RawQuery != c.want || req.URL.RawQuery != "fieldManager=m" {
-			t.Errorf("%+v: sent %q, left %q, %v", c, sent.last.URL.RawQuery, req.URL.RawQuery, err)
 		}
 	}
 }

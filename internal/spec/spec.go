@@ -90,7 +90,7 @@ func (o *Operator) Builder(c *Controller, mapper meta.RESTMapper) *build.Builder
 // declares.
 func (o *Operator) Applier(c client.Client, opts apply.Options) *apply.Applier {
 	opts.FormerManagers, opts.Kinds, opts.OwnerKinds = o.FormerManagers, o.KindTable(), o.OwnerKinds()
-	opts.FormerFinalizers, opts.TypedAnswers = o.FormerFinalizers, true
+	opts.FormerFinalizers, opts.UsePatch = o.FormerFinalizers, true
 	return apply.New(c, o.Name, opts)
 }
 
