@@ -35,10 +35,11 @@ var seed = maphash.MakeSeed()
 
 // Transform returns a copy of an object that shares all it can with the last one of its shape. Nobody may
 // change the copy. It equals the object, except that the UID of its controller is dropped from that owner's
-// managed fields: see [fieldset.DropOwner]. What has no managed fields is returned as it is.
+// managed fields: see [fieldset.DropOwner]. What has no managed fields, or is about to be replaced,
+// is returned as it is.
 func (p *Pool) Transform(in any) (any, error) {
 	obj, ok := in.(object.Object)
-	if !ok || len(obj.GetManagedFields()) == 0 {
+	if !ok || len(obj.GetManagedFields()) == 0 || awaitsController(obj) {
 		return in, nil
 	}
 	// An informer may transform an object twice, when others already read the parts that it shares.
@@ -67,4 +68,27 @@ func (p *Pool) Transform(in any) (any, error) {
 	}
 	p.latest[key] = obj
 	return obj, nil
+}
+
+// awaitsController reports whether the status of a typed object has an observedGeneration that is behind. Its
+// controller is about to write it, so the cache keeps this version only for a moment.
+func awaitsController(obj object.Object) bool {
+	if obj.GetGeneration() == 0 {
+		return false
+	}
+	observed := fieldByName(fieldByName(reflect.ValueOf(obj), "Status"), "ObservedGeneration")
+	return observed.CanInt() && observed.Int() < obj.GetGeneration()
+}
+
+// fieldByName returns a field of a struct, or of a pointer to one; the zero value if there is none.
+func fieldByName(v reflect.Value, name string) reflect.Value {
+	if v = reflect.Indirect(v); v.Kind() != reflect.Struct {
+		return reflect.Value{}
+	}
+	f, ok := v.Type().FieldByName(name)
+	if !ok {
+		return reflect.Value{}
+	}
+	field, _ := v.FieldByIndexErr(f.Index) // it is the zero value behind an embedded pointer that is nil
+	return field
 }

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	kresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -96,5 +97,27 @@ func TestThePoolIsBounded(t *testing.T) {
 	}
 	if len(pool.latest) > maxShapes {
 		t.Errorf("it keeps %d objects", len(pool.latest))
+	}
+}
+
+func TestAnObjectIsSharedOnceItsControllerHasSeenIt(t *testing.T) {
+	metadata := newOwnedPod("uid-1", "spec").ObjectMeta
+	metadata.Generation = 2
+	untyped := &unstructured.Unstructured{}
+	untyped.SetGeneration(2)
+	untyped.SetManagedFields(metadata.ManagedFields)
+	for name, tt := range map[string]struct {
+		obj    any
+		shared bool
+	}{
+		"behind":                      {&appsv1.Deployment{ObjectMeta: metadata, Status: appsv1.DeploymentStatus{ObservedGeneration: 1}}, false},
+		"current":                     {&appsv1.Deployment{ObjectMeta: metadata, Status: appsv1.DeploymentStatus{ObservedGeneration: 2}}, true},
+		"without a status":            {&corev1.Secret{ObjectMeta: metadata}, true},
+		"without observed generation": {&corev1.Service{ObjectMeta: metadata}, true},
+		"untyped":                     {untyped, true},
+	} {
+		if got, err := (&Pool{}).Transform(tt.obj); err != nil || (got != tt.obj) != tt.shared {
+			t.Errorf("%s: shared %t, %v", name, got != tt.obj, err)
+		}
 	}
 }
