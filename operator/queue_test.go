@@ -2,16 +2,20 @@ package operator
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 func TestAPostponedStatusComesFirstWhenItIsDue(t *testing.T) {
 	var now time.Time
-	o := newQueueOrder(func() time.Time { return now })
+	o := newQueueOrder(func() time.Time { return now }, &changeCounter{})
 	request := func(name any) reconcile.Request {
 		return reconcile.Request{NamespacedName: types.NamespacedName{Name: fmt.Sprint(name)}}
 	}
@@ -45,5 +49,53 @@ func TestAPostponedStatusComesFirstWhenItIsDue(t *testing.T) {
 	pop("idle") // before its time, since nobody else waits
 	if o.Len() != 0 || len(o.due) != 0 {
 		t.Errorf("%d owners and %d times are left", o.Len(), len(o.due))
+	}
+}
+
+// The owner "ready" has written its status. The steps say what happens until a worker is free.
+func TestAFollowUpGivesWay(t *testing.T) {
+	for steps, want := range map[string]string{
+		"done status other":             "other ready",
+		"status done other":             "other ready",
+		"done status resync other":      "other ready",
+		"done status other later":       "ready other",
+		"done status object other":      "ready other",
+		"object done status other":      "ready other",
+		"done status edit other":        "ready other",
+		"edit status done other":        "ready other",
+		"done status other object edit": "other ready",
+	} {
+		var now time.Time
+		changes := &changeCounter{}
+		o := newQueueOrder(func() time.Time { return now }, changes)
+		q := workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Queue: o})
+		ready := reconcile.Request{NamespacedName: types.NamespacedName{Name: "ready"}}
+		ownerEvent := func() {
+			changes.ownerPredicate().Generic(event.GenericEvent{Object: &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: ready.Name}}})
+			q.Add(ready)
+		}
+		q.Add(ready)
+		q.Get()
+		o.expectFollowUp(ready.NamespacedName, changes.count(ready.NamespacedName))
+		for step := range strings.FieldsSeq(steps) {
+			map[string]func(){
+				"done":   func() { q.Done(ready) },
+				"status": ownerEvent,
+				"edit":   ownerEvent,
+				"object": func() { changes.countChange(ready.NamespacedName); q.Add(ready) },
+				"resync": func() { q.Add(ready) },
+				"other":  func() { q.Add(reconcile.Request{NamespacedName: types.NamespacedName{Name: "other"}}) },
+				"later":  func() { now = now.Add(followUpDelay) },
+			}[step]()
+		}
+		var got []string
+		for q.Len() > 0 {
+			req, _ := q.Get()
+			got = append(got, req.Name)
+		}
+		if strings.Join(got, " ") != want || len(o.expected) != 0 {
+			t.Errorf("%s: the order is %q, want %q; %d follow-ups are left", steps, got, want, len(o.expected))
+		}
+		q.ShutDown()
 	}
 }

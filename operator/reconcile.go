@@ -14,6 +14,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"go.opentelemetry.io/otel/trace/noop"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -84,7 +85,7 @@ func newReconciler(ctx context.Context, mgr manager.Manager, op *spec.Operator, 
 		return nil, err
 	}
 	r := &reconciler{
-		spec: c, client: mgr.GetClient(), live: mgr.GetAPIReader(), builder: op.Builder(c, mgr.GetRESTMapper()), watches: w, changes: changes, order: newQueueOrder(systemTime),
+		spec: c, client: mgr.GetClient(), live: mgr.GetAPIReader(), builder: op.Builder(c, mgr.GetRESTMapper()), watches: w, changes: changes, order: newQueueOrder(systemTime, changes),
 		recorder: mgr.GetEventRecorder(object.Name(maxEventController, op.Name)), metrics: metrics.For(op.Name, c.GVK.Kind), owners: map[types.NamespacedName]*ownerState{},
 		env: component.Env{Scheme: op.Scheme, Kinds: op.KindTable(), Owns: c.Owns, Reads: c.Reads, Now: systemTime},
 	}
@@ -173,9 +174,11 @@ func (r *reconciler) Reconcile(ctx context.Context, req ctrl.Request) (_ ctrl.Re
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	// 9. If nothing has changed, skip the owner until one of the inputs changes.
+	// 9. If nothing has changed, skip the owner until one of the inputs changes. If only its status has, and it is ready, let others go first.
 	if !changed {
 		requeueAfter = r.skipUntilChanged(p.state, inputs, requeueAfter)
+	} else if !hasChanges(res) && res.Ready.Status == metav1.ConditionTrue && requeueAfter == 0 {
+		r.order.expectFollowUp(req.NamespacedName, inputs.changes)
 	}
 	return ctrl.Result{RequeueAfter: requeueAfter}, nil
 }

@@ -392,3 +392,31 @@ func TestAPassWaitsOnceForTheEventOfItsStatus(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAReadyStatusAloneExpectsAFollowUp(t *testing.T) {
+	h := newHarness(t)
+	armaturetest.Eventually(t, time.Minute, func() string {
+		if _, err := h.Reconcile(t.Context(), h.req); err != nil || h.built == 0 {
+			return fmt.Sprint("no pass yet: ", err)
+		}
+		return ""
+	})
+	if len(h.order.expected) > 0 {
+		t.Error("the pass that created the objects expects a follow-up")
+	}
+	owner := &fleet{ObjectMeta: metav1.ObjectMeta{Namespace: h.req.Namespace, Name: h.req.Name}}
+	armaturetest.Eventually(t, time.Minute, func() string {
+		edit := fmt.Appendf(nil, `{"spec":{"value":"%d"}}`, h.built) // it reaches no object
+		if err := h.direct.Patch(t.Context(), owner, client.RawPatch(types.MergePatchType, edit)); err != nil {
+			return err.Error()
+		}
+		h.changes.countChange(h.req.NamespacedName)
+		if _, err := h.Reconcile(t.Context(), h.req); err != nil || len(h.order.expected) == 0 {
+			return fmt.Sprint("no follow-up is expected: ", err)
+		}
+		return ""
+	})
+	if err := h.direct.Get(t.Context(), h.req.NamespacedName, owner); err != nil || !meta.IsStatusConditionTrue(owner.Status.Conditions, component.Ready) {
+		t.Errorf("a follow-up is expected after the status %v: %v", owner.Status.Conditions, err)
+	}
+}
