@@ -243,12 +243,13 @@ bench-apply: plane ## what it costs to keep objects as desired, beside other way
 	go build -C bench -o ../bin/bench-apply ./apply
 	bin/bench-apply -plane bin/plane $(FLAGS)
 
-.PHONY: bench-component bench-fleet bench-scale bench-flux
+.PHONY: bench-component bench-fleet bench-burst bench-scale bench-flux
 bench-component: ## what one owner and its passes cost, beside an operator by hand: six minutes
 bench-fleet: ## what two thousand new owners cost, beside that operator: four minutes
+bench-burst: ## five hundred new owners for both at the same time, in 24 rounds: twenty minutes
 bench-scale: ## heap, restart and rest with 500 to 10,000 owners: fifteen minutes
 bench-flux: ## a thousand applications of four objects, beside fluxcd/pkg/ssa: six minutes
-bench-component bench-fleet bench-scale bench-flux: plane
+bench-component bench-fleet bench-burst bench-scale bench-flux: plane
 	go build -C bench -o ../bin/bench-component ./component
 	bin/bench-component -plane bin/plane -table $(@:bench-%=%) $(FLAGS)
 

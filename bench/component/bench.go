@@ -23,6 +23,7 @@ type settings struct {
 	Rest      int           `json:"passesAtRest"`
 	Creations int           `json:"creations"`
 	Repeats   int           `json:"repeats"`
+	Rounds    int           `json:"rounds"`
 	Owners    sizes         `json:"owners"`
 	Table     string        `json:"table"`
 	Profiles  string        `json:"-"` // directory; empty for none
@@ -63,6 +64,8 @@ type outcome struct {
 	Rows      []row  `json:"rows"` // one owner
 	Empty     uint64 `json:"heapBytesWithoutOwners"`
 	Fleet     []step `json:"fleet"` // many owners
+
+	PlaneCPU time.Duration `json:"planeCpuNanoseconds,omitempty"` // from start to stop, if the contender had a plane to itself
 }
 
 // bench runs contenders against one plane.
@@ -71,21 +74,8 @@ type bench struct {
 	settings settings
 	audit    *measure.AuditLog
 	client   client.WithWatch
-	turn     turnLock
+	turn     schedule
 	log      io.Writer
-}
-
-// turnLock lets the planes of a table measure in turns. The speed of a shared machine changes within a minute,
-// so that contenders which ran one after another could not be compared.
-type turnLock chan struct{}
-
-func (t turnLock) lock()   { t <- struct{}{} }
-func (t turnLock) unlock() { <-t }
-
-// yield lets each other plane have a turn.
-func (t turnLock) yield() {
-	t.unlock()
-	t.lock()
 }
 
 // The phases over one owner, and that of many.

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/armature-go/armature/bench/measure"
@@ -42,6 +44,7 @@ func TestSmallest(t *testing.T) {
 		rows  []string
 	}{
 		"component": {"-only independent,update -creations 1 -repeats 1 -full 3 -rest 3", []string{"armature (independent) | first creation", "armature (independent) | at rest", "create-or-update (guarded) | one field changed"}},
+		"burst":     {"-owners 5 -rounds 1", []string{"until all are Ready", "CPU of both"}},
 		"scale":     {"-owners 5,10", []string{"5", "10"}},
 		"flux":      {"-owners 5 -only flux,armature", []string{"fluxcd-ssa | 5", "armature | 5"}},
 	} {
@@ -143,8 +146,36 @@ func TestJudge(t *testing.T) {
 	}
 }
 
+func TestBurstComparesRoundByRound(t *testing.T) {
+	r := report{Settings: settings{Rounds: 2}}
+	for i, seconds := range []int{9, 10, 22, 20} {
+		r.Contenders = append(r.Contenders, outcome{Contender: []string{"a", "b"}[i%2], Fleet: []step{{row: row{Wall: time.Duration(seconds) * time.Second}}}})
+	}
+	if got, want := strings.Join(r.burst()[0][1], "|"), "until all are Ready|15.50|15.00|+0.0%|10.0%|1 of 2"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// A plane that has failed holds up no other.
+func TestBarrier(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBarrier(2)
+		var passed atomic.Int32
+		for round, other := range []func(){b.yield, b.leave} {
+			go func() { b.yield(); passed.Add(1) }()
+			if synctest.Wait(); int(passed.Load()) != round {
+				t.Errorf("round %d: one plane went on alone", round)
+			}
+			other()
+			if synctest.Wait(); int(passed.Load()) != round+1 {
+				t.Errorf("round %d: one plane still waits", round)
+			}
+		}
+	})
+}
+
 func TestCommandLine(t *testing.T) {
-	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-owners 2,1", "-table none", "-only flux", "-full 0", "-creations 0", "-repeats 0", "-calm 1"} {
+	for _, args := range []string{"-rest 0", "-owners -1", "component", "-unknown", "-owners 2,1", "-table none", "-only flux", "-full 0", "-creations 0", "-repeats 0", "-calm 1", "-rounds 0", "-workers -1"} {
 		if code := run(t.Context(), strings.Fields(args), nil, io.Discard, io.Discard); code != 2 {
 			t.Errorf("%s: exit code %d, want 2", args, code)
 		}

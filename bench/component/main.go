@@ -53,8 +53,10 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	flags.IntVar(&n.Rest, "rest", 30, "passes at rest over it")
 	flags.IntVar(&n.Creations, "creations", 9, "how often it is created, for a median")
 	flags.IntVar(&n.Repeats, "repeats", 15, "how often a field of it changes, and how often the operator restarts, for a median")
+	flags.IntVar(&n.Rounds, "rounds", 24, "how often the table burst is measured, on fresh planes")
+	flags.IntVar(&n.Workers, "workers", 0, "how many owners each operator works on at a time; each table has its default")
 	flags.Var(&n.Owners, "owners", "rising `numbers` of owners of four objects, with commas between; each table has its default")
-	flags.StringVar(&n.Table, "table", "component", "what to measure: component, fleet, scale or flux")
+	flags.StringVar(&n.Table, "table", "component", "what to measure: component, fleet, burst, scale or flux")
 	flags.StringVar(&n.Profiles, "profiles", "", "existing directory for a CPU and a heap profile of each phase")
 	flags.DurationVar(&n.Calm, "calm", 6*time.Second, "how long an operator sends nothing before it is taken to be done; Armature puts off a status that differs in text only for less")
 	flags.StringVar(&o.plane, "plane", program, "the plane program")
@@ -69,8 +71,8 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		return o, err
 	}
 	t, known := tables[n.Table]
-	if !known || flags.NArg() > 0 || min(n.Full, n.Rest, n.Creations, n.Repeats) < 1 {
-		err := errors.New("the table must be component, fleet, scale or flux, counts must be at least 1, and there are no arguments")
+	if !known || flags.NArg() > 0 || n.Workers < 0 || min(n.Full, n.Rest, n.Creations, n.Repeats, n.Rounds) < 1 {
+		err := errors.New("the table must be component, fleet, burst, scale or flux, counts must be at least 1, and there are no arguments")
 		fmt.Fprintln(stderr, "bench-component:", err)
 		return o, err
 	}
@@ -82,7 +84,10 @@ func parse(args []string, stderr io.Writer) (options, error) {
 	if n.Owners == nil {
 		n.Owners = t.sizes
 	}
-	n.Workers = t.workers
+	if !t.together {
+		n.Rounds = 1
+	}
+	n.Workers = cmp.Or(n.Workers, t.workers)
 	o.out = cmp.Or(o.out, "bench/out/"+n.Table+".json")
 	return o, nil
 }
@@ -119,25 +124,14 @@ var errNoServer = errors.New("there is no plane")
 // compare runs the contenders and tells the results.
 func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 	r := report{Date: time.Now().UTC(), Settings: o.settings}
-	planes := tables[o.settings.Table].planes
-	parts, errs, turn := slices.Repeat([]report{r}, len(planes)), make([]error, len(planes)), make(turnLock, 1)
-	var all sync.WaitGroup
-	for i, slugs := range planes {
-		slugs = slices.DeleteFunc(slices.Clone(slugs), func(slug string) bool { return o.only != nil && !slices.Contains(o.only, slug) })
-		if len(slugs) == 0 {
-			continue
+	for range o.settings.Rounds {
+		parts, err := runRound(ctx, o, stderr)
+		if err != nil {
+			return err
 		}
-		turn.lock() // for the goroutine
-		all.Go(func() {
-			defer turn.unlock()
-			errs[i] = runOnPlane(ctx, o.plane, slugs, turn, &parts[i], stderr)
-		})
-	}
-	if all.Wait(); cmp.Or(errs...) != nil {
-		return cmp.Or(errs...)
-	}
-	for _, part := range parts {
-		r.Machine, r.Contenders, r.Wrong = cmp.Or(r.Machine, part.Machine), append(r.Contenders, part.Contenders...), append(r.Wrong, part.Wrong...)
+		for _, part := range parts {
+			r.Machine, r.Contenders, r.Wrong = cmp.Or(r.Machine, part.Machine), append(r.Contenders, part.Contenders...), append(r.Wrong, part.Wrong...)
+		}
 	}
 	if err := r.text().Print(stdout); err != nil {
 		return err
@@ -154,13 +148,43 @@ func compare(ctx context.Context, o options, stdout, stderr io.Writer) error {
 	return nil
 }
 
+// runRound runs the contenders once, and returns a report for each plane.
+func runRound(ctx context.Context, o options, stderr io.Writer) ([]report, error) {
+	t := tables[o.settings.Table]
+	var planes [][]string
+	for _, slugs := range t.planes {
+		if slugs = slices.DeleteFunc(slices.Clone(slugs), func(slug string) bool { return o.only != nil && !slices.Contains(o.only, slug) }); len(slugs) > 0 {
+			planes = append(planes, slugs)
+		}
+	}
+	var turn schedule = make(turnLock, 1)
+	if t.together {
+		turn = newBarrier(len(planes))
+	}
+	parts, errs := slices.Repeat([]report{{Settings: o.settings}}, len(planes)), make([]error, len(planes))
+	var all sync.WaitGroup
+	for i, slugs := range planes {
+		turn.enter() // for the goroutine
+		all.Go(func() {
+			defer turn.leave()
+			errs[i] = runOnPlane(ctx, o.plane, slugs, turn, &parts[i], stderr)
+		})
+	}
+	all.Wait()
+	return parts, cmp.Or(errs...)
+}
+
 // runOnPlane runs contenders on one fresh plane, and adds their outcomes to the report.
-func runOnPlane(ctx context.Context, program string, slugs []string, turn turnLock, r *report, stderr io.Writer) (err error) {
+func runOnPlane(ctx context.Context, program string, slugs []string, turn schedule, r *report, stderr io.Writer) (err error) {
 	p, err := measure.StartPlane(program, stderr)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoServer, err)
 	}
-	defer func() { err = errors.Join(err, p.Stop()) }()
+	defer func() {
+		if err = errors.Join(err, p.Stop()); len(r.Contenders) == 1 {
+			r.Contenders[0].PlaneCPU = p.CPUTime()
+		}
+	}()
 	cfg, err := measure.Load(p.Kubeconfig, "bench-party")
 	if err != nil {
 		return err

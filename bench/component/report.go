@@ -23,12 +23,18 @@ func (r report) text() measure.Text {
 	if tables[s.Table].sizes == nil {
 		flags = fmt.Sprintf("-creations %d -repeats %d -full %d -rest %d", s.Creations, s.Repeats, s.Full, s.Rest)
 	}
+	if tables[s.Table].together {
+		flags += fmt.Sprint(" -rounds ", s.Rounds)
+	}
+	if s.Workers != tables[s.Table].workers {
+		flags += fmt.Sprint(" -workers ", s.Workers)
+	}
 	t := measure.Text{
 		Facts:  []string{r.Machine.Line(r.Date), fmt.Sprintf("make bench-%s FLAGS='%s'", s.Table, flags)},
 		Tables: tables[s.Table].format(r),
 		Notes:  []string{fmt.Sprintf("each operator works on up to %d owners at a time", s.Workers)},
 	}
-	for _, o := range r.Contenders {
+	for _, o := range r.Contenders[:len(r.Contenders)/s.Rounds] {
 		t.Notes = append(t.Notes, fmt.Sprintf("%s (%s): %s", o.Contender, o.Version, o.Settings))
 	}
 	return t

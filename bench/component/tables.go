@@ -12,16 +12,18 @@ import (
 
 // table is one benchmark of this program. The target bench-NAME of the Makefile runs it.
 type table struct {
-	planes  [][]string // the contenders on each fresh plane, in order
-	sizes   []int      // default numbers of owners
-	workers int        // of each contender
-	measure func(*bench, context.Context, contender, *outcome) error
-	format  func(report) []measure.Table
+	planes   [][]string // the contenders on each fresh plane, in order
+	sizes    []int      // default numbers of owners
+	workers  int        // of each contender
+	together bool       // the planes measure at the same time, in several rounds
+	measure  func(*bench, context.Context, contender, *outcome) error
+	format   func(report) []measure.Table
 }
 
 var tables = map[string]table{
 	"component": {planes: [][]string{{"armature"}, {"independent"}, {"update"}}, workers: 4, measure: (*bench).one, format: report.phases},
 	"fleet":     {planes: [][]string{{"armature"}, {"update"}}, sizes: []int{500, 1000, 1500, 2000}, workers: 4, measure: (*bench).fleet, format: report.fleet},
+	"burst":     {planes: [][]string{{"armature"}, {"update"}}, sizes: []int{500}, workers: 4, together: true, measure: (*bench).fleet, format: report.burst},
 	"scale":     {planes: [][]string{{"armature"}}, sizes: []int{500, 1000, 2500, 5000, 10000}, workers: 4, measure: (*bench).scale, format: report.scale},
 	// Armature comes last, when the plane is fullest.
 	"flux": {planes: [][]string{{"flux", "flux-nowait", "armature"}}, sizes: []int{1000}, workers: 20, measure: (*bench).fleet, format: report.fleet},

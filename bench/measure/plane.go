@@ -60,3 +60,8 @@ func StartPlane(program string, stderr io.Writer) (*Plane, error) {
 
 // Stop ends the plane, which removes everything of it.
 func (p *Plane) Stop() error { return errors.Join(p.alive.Close(), p.cmd.Wait()) }
+
+// CPUTime is what all processes of a plane have used, user and system. The plane must be stopped.
+func (p *Plane) CPUTime() time.Duration {
+	return p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()
+}
