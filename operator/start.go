@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	builtinscheme "k8s.io/client-go/kubernetes/scheme"
 	toolscache "k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -440,6 +441,9 @@ func (i *informers) sync(ctx context.Context, mgr manager.Manager, kinds, owned 
 			}
 			if err != nil {
 				return err
+			}
+			if builtinscheme.Scheme.Recognizes(gvk) {
+				_, _ = object.Tree(mgr.GetScheme(), obj) // builds the tables of the kind while the informer lists, instead of in the first pass
 			}
 		}
 	}
