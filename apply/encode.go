@@ -48,7 +48,7 @@ func appendJSON(to []byte, value any) ([]byte, error) {
 		}
 	}
 	raw, err := json.Marshal(value)
-	return appendEscaped(to, raw), err
+	return appendWithYAMLEscapes(to, raw), err
 }
 
 func appendJSONString(to []byte, text string) []byte {
@@ -56,11 +56,11 @@ func appendJSONString(to []byte, text string) []byte {
 		return append(append(append(to, '"'), text...), '"')
 	}
 	raw, _ := json.Marshal(text) // a string never fails
-	return appendEscaped(to, raw)
+	return appendWithYAMLEscapes(to, raw)
 }
 
-// appendEscaped appends JSON with the escapes that YAML needs.
-func appendEscaped(to, raw []byte) []byte {
+// appendWithYAMLEscapes appends JSON with the escapes that YAML needs.
+func appendWithYAMLEscapes(to, raw []byte) []byte {
 	for {
 		i := bytes.IndexFunc(raw, needsYAMLEscape)
 		if i < 0 {

@@ -23,14 +23,14 @@ const skipDuplicateKeyCheck = client.FieldValidation(metav1.FieldValidationIgnor
 // send applies the payload of a decision, and returns the object as the server answers. It takes over fields
 // from other managers, unless another owner comes first.
 func (a *Applier) send(ctx context.Context, req request, d decision, opts ...client.ApplyOption) (*unstructured.Unstructured, error) {
-	live := withPrecondition(d)
+	live := payloadWithPrecondition(d)
 	options := (&client.ApplyOptions{FieldManager: a.FieldManager(req.owner)}).ApplyOptions(opts)
 	if d.existing != nil && d.precedingOwner == "" {
 		options.Force = new(true)
 	}
 	var err error
 	if a.usePatch {
-		err = a.sendPatch(ctx, live.Object, live, options)
+		err = a.applyWithPatch(ctx, live.Object, live, options)
 	} else {
 		err = a.client.Apply(ctx, newApplyConfiguration(live), options)
 	}
@@ -56,15 +56,15 @@ func (a *Applier) sendCreation(ctx context.Context, req request, d decision) (ob
 	}
 	live.SetNamespace(req.key.Namespace)
 	live.SetName(req.key.Name)
-	if err := a.sendPatch(ctx, withPrecondition(d).Object, live, &client.ApplyOptions{FieldManager: a.FieldManager(req.owner)}); err != nil {
+	if err := a.applyWithPatch(ctx, payloadWithPrecondition(d).Object, live, &client.ApplyOptions{FieldManager: a.FieldManager(req.owner)}); err != nil {
 		return nil, err
 	}
 	return live, CheckDecoded(req.key.GVK.Kind+" "+req.key.Name, live)
 }
 
-// withPrecondition returns the payload of a decision, such that the server applies it only to the object that
+// payloadWithPrecondition returns the payload of a decision, such that the server applies it only to the object that
 // the decision was about, or to none. It shares all but the metadata with the payload.
-func withPrecondition(d decision) *unstructured.Unstructured {
+func payloadWithPrecondition(d decision) *unstructured.Unstructured {
 	u := &unstructured.Unstructured{Object: maps.Clone(d.payload.tree)}
 	metadata, _ := u.Object["metadata"].(map[string]any) // it has the name
 	u.Object["metadata"] = maps.Clone(metadata)
@@ -76,8 +76,8 @@ func withPrecondition(d decision) *unstructured.Unstructured {
 	return u
 }
 
-// sendPatch applies a tree with the client's Patch, and replaces an object of that name with the answer.
-func (a *Applier) sendPatch(ctx context.Context, tree map[string]any, live object.Object, options *client.ApplyOptions) error {
+// applyWithPatch applies a tree with the client's Patch, and replaces an object of that name with the answer.
+func (a *Applier) applyWithPatch(ctx context.Context, tree map[string]any, live object.Object, options *client.ApplyOptions) error {
 	patch, err := newApplyPatch(tree)
 	if err != nil {
 		return err

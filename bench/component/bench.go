@@ -226,7 +226,7 @@ func (b *bench) with(ctx context.Context, o order, do func(*subject) error) erro
 	if err := b.client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: o.Namespace}}); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
-	b.turn.yield()
+	b.turn.wait()
 	s, err := b.start(ctx, o)
 	if err != nil {
 		return err

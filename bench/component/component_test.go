@@ -161,8 +161,8 @@ func TestBarrier(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBarrier(2)
 		var passed atomic.Int32
-		for round, other := range []func(){b.yield, b.leave} {
-			go func() { b.yield(); passed.Add(1) }()
+		for round, other := range []func(){b.wait, b.leave} {
+			go func() { b.wait(); passed.Add(1) }()
 			if synctest.Wait(); int(passed.Load()) != round {
 				t.Errorf("round %d: one plane went on alone", round)
 			}

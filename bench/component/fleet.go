@@ -51,7 +51,7 @@ func (s *subject) growTo(ctx context.Context, size int, out *outcome) (err error
 	} else if out.Empty, err = s.measureHeap(ctx); err != nil {
 		return err
 	}
-	s.turn.yield()
+	s.turn.wait()
 	r, err := s.phase(ctx, phaseGrow, s.settings.Calm, func() error {
 		for i := first; i < size; i++ {
 			owner := s.newOwner(i)

@@ -65,7 +65,7 @@ func (s *subject) createOne(ctx context.Context, out *outcome) error {
 // changeOne measures full passes, and then the change of a field.
 func (s *subject) changeOne(ctx context.Context, out *outcome) error {
 	ns := s.order.Namespace
-	s.turn.yield()
+	s.turn.wait()
 	full, err := s.phase(ctx, phaseFull, time.Second, func() error { return s.provoke(ctx, ns) })
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (s *subject) changeOne(ctx context.Context, out *outcome) error {
 }
 
 func (s *subject) changeField(ctx context.Context, value string) (row, error) {
-	s.turn.yield()
+	s.turn.wait()
 	before, err := s.versions(ctx, s.order.Namespace)
 	if err != nil {
 		return row{}, err

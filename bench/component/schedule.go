@@ -6,7 +6,7 @@ import "sync"
 // so that contenders which ran one after another could not be compared.
 type schedule interface {
 	enter() // before a plane starts
-	yield() // before each measurement
+	wait()  // before each measurement
 	leave() // after the plane has stopped
 }
 
@@ -16,12 +16,12 @@ type turnLock chan struct{}
 func (t turnLock) enter() { t <- struct{}{} }
 func (t turnLock) leave() { <-t }
 
-func (t turnLock) yield() {
+func (t turnLock) wait() {
 	t.leave()
 	t.enter()
 }
 
-// barrier lets the planes measure at the same time: yield returns once all have called it, or have left.
+// barrier lets the planes measure at the same time: wait returns once all have called it, or have left.
 type barrier struct {
 	mu      sync.Mutex
 	planes  int
@@ -40,7 +40,7 @@ func (b *barrier) leave() {
 	b.openIfAllWait()
 }
 
-func (b *barrier) yield() {
+func (b *barrier) wait() {
 	b.mu.Lock()
 	open := b.open
 	b.waiting++

@@ -39,7 +39,7 @@ var seed = maphash.MakeSeed()
 // is returned as it is.
 func (p *Pool) Transform(in any) (any, error) {
 	obj, ok := in.(object.Object)
-	if !ok || len(obj.GetManagedFields()) == 0 || awaitsController(obj) {
+	if !ok || len(obj.GetManagedFields()) == 0 || hasStaleStatus(obj) {
 		return in, nil
 	}
 	// An informer may transform an object twice, when others already read the parts that it shares.
@@ -70,9 +70,9 @@ func (p *Pool) Transform(in any) (any, error) {
 	return obj, nil
 }
 
-// awaitsController reports whether the status of a typed object has an observedGeneration that is behind. Its
+// hasStaleStatus reports whether the status of a typed object has an observedGeneration that is behind. Its
 // controller is about to write it, so the cache keeps this version only for a moment.
-func awaitsController(obj object.Object) bool {
+func hasStaleStatus(obj object.Object) bool {
 	if obj.GetGeneration() == 0 {
 		return false
 	}
